@@ -112,7 +112,9 @@ let package = Package(
             ]),
         module(
             "ClusterReading", on: .kubernetes,
-            imports: ["ClusterImport", "KubernetesAPI", "KubernetesClient", "LoopImport"]),
+            imports: [
+                "ClusterImport", "ControlLoop", "KubernetesAPI", "KubernetesClient", "LoopImport", "SchedulingModel",
+            ]),
 
         module("Digests", on: .cloud, imports: ["COpenSSL"]),
         module(

@@ -125,7 +125,10 @@ struct HealthImportTests {
             MachineFault(signal: "B", startSeconds: 2_000_000),
         ]
         let memory = FaultMemory([MachineID("i-1"): faults])
-        var object = FaultMemoryObject.json(memory, name: "faults", namespace: "berth-system")
+        var object: JSONTree = [
+            "apiVersion": "v1", "kind": "ConfigMap", "data": FaultMemoryObject.data(of: memory),
+            "metadata": ["name": "faults", "labels": ["berth.dev/fault-memory": "true"]],
+        ]
         let lines = object[path: ["data", "faults"]]?.string ?? ""
         object[path: ["data", "faults"]] = .string("i-2 A yesterday -\ni-3 A 2026-01-01T00:00:00Z soon\nx\n" + lines)
         let read = ManifestReader.read(object.bytes, file: "m").objects

@@ -29,7 +29,7 @@ struct HoldMemoryObjectTests {
             ]
             memory.successors.append(successor)
         }
-        #expect(try Self.read(HoldMemoryObject.json(memory, name: "holds", namespace: "berth-system")) == memory)
+        #expect(try Self.read(["data": HoldMemoryObject.data(of: memory)]) == memory)
     }
 
     @Test("a damaged entry does not lose the others")

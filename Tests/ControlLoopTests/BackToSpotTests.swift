@@ -172,7 +172,7 @@ struct BackToSpotTests {
         var world = Self.world { $0.runTime.startSeconds = 1_000_000 - 900 }
         let evidence = MarketEvidence(hours: 10, machineHours: 20, shortages: 40)
         let memory = MarketMemory([.init(pool: "gpus", key: CapacityWorld.spot): evidence], atSeconds: 1_000_000)
-        world.loop.receive(market: .read(memory), atMillis: 0)
+        world.loop.receive(.market(.read(memory)), atMillis: 0)
         for _ in 0..<12 { world.pass(600_000) }
         #expect(world.briefs.isEmpty)
     }

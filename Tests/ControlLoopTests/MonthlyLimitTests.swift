@@ -25,18 +25,18 @@ struct MonthlyLimitTests {
     func unknown() {
         var loop = Self.loop()
         #expect(Self.left(loop) == 0)
-        loop.receive(spending: .read(MonthlySpending(atSeconds: Self.start, spentMicroUSD: 40_000_000)), atMillis: 0)
+        loop.receive(.spending(.read(MonthlySpending(atSeconds: Self.start, spentMicroUSD: 40_000_000))), atMillis: 0)
         #expect(Self.left(loop) == 60_000_000)
-        loop.receive(spending: .read(nil), atMillis: 30_000)
+        loop.receive(.spending(.read(nil)), atMillis: 30_000)
         #expect(Self.left(loop) == 0)
     }
 
     @Test("a lower sum counts only if the last write has succeeded", arguments: [false, true])
     func lowerSum(isWritten: Bool) {
         var loop = Self.loop()
-        loop.receive(spending: .read(MonthlySpending(atSeconds: Self.start, spentMicroUSD: 40_000_000)), atMillis: 0)
-        loop.receive(spending: isWritten ? .written : .failed, atMillis: 0)
-        loop.receive(spending: .read(MonthlySpending(atSeconds: Self.start + 30)), atMillis: 30_000)
+        loop.receive(.spending(.read(MonthlySpending(atSeconds: Self.start, spentMicroUSD: 40_000_000))), atMillis: 0)
+        loop.receive(.spending(isWritten ? .written : .failed), atMillis: 0)
+        loop.receive(.spending(.read(MonthlySpending(atSeconds: Self.start + 30))), atMillis: 30_000)
         #expect(Self.left(loop) == (isWritten ? 100_000_000 : 60_000_000))
     }
 
@@ -47,8 +47,8 @@ struct MonthlyLimitTests {
             loop = ControlLoop(configuration: loop.configuration)
             _ = loop.step([.leadershipGained], atMillis: 0)
         }
-        loop.receive(spending: .read(MonthlySpending(atSeconds: Self.start - 3600)), atMillis: 0)
-        #expect((loop.step([], atMillis: 0).spendingStoreCall != nil) == hasListed)
+        loop.receive(.spending(.read(MonthlySpending(atSeconds: Self.start - 3600))), atMillis: 0)
+        #expect(loop.step([], atMillis: 0).recordCalls.contains { $0.failure == .spending(.failed) } == hasListed)
     }
 
     @Test("a record from the future does not stop the count")

@@ -80,7 +80,7 @@ struct NodeHealthTests {
         var world = Self.world([Self.node("a", .fault)]) { $0.remembersFaults = false }
         world.apply(.nodeChanged(Self.node("a")))
         #expect(world.node("a")?.faultRisk == .usual)
-        #expect(world.loop.step([], atMillis: 0).faultStoreCall == nil)
+        #expect(world.loop.step([], atMillis: 0).recordCalls.isEmpty)
     }
 
     @Test("a flapping condition is one fault")
@@ -138,19 +138,19 @@ struct NodeHealthTests {
     @Test("a leader writes nothing until it has read the stored memory, and then writes both")
     func store() {
         var world = Self.world([Self.node("a", .fault), Self.node("b")])
-        #expect(world.loop.step([], atMillis: 0).faultStoreCall == .read)
-        world.loop.receive(.failed, atMillis: 0)
-        #expect(world.loop.step([], atMillis: 1000).faultStoreCall == nil)
-        #expect(world.loop.step([], atMillis: 60_000).faultStoreCall == .read)
+        #expect(world.loop.step([], atMillis: 0).recordCalls == [.faults(.read)])
+        world.loop.receive(.faults(.failed), atMillis: 0)
+        #expect(world.loop.step([], atMillis: 1000).recordCalls.isEmpty)
+        #expect(world.loop.step([], atMillis: 60_000).recordCalls == [.faults(.read)])
         // The earlier leader saw this fault begin. It has ended since.
         var old = MachineFault(signal: "Old", startSeconds: 900_000)
-        world.loop.receive(.read(FaultMemory([MachineID("b"): [old]])), atMillis: 60_000)
+        world.loop.receive(.faults(.read(FaultMemory([MachineID("b"): [old]]))), atMillis: 60_000)
         old.endSeconds = 1_000_060
         let both = [MachineID("a"): [MachineFault(signal: "XID", startSeconds: 1_000_000)], MachineID("b"): [old]]
-        #expect(world.loop.step([], atMillis: 60_000).faultStoreCall == .write(FaultMemory(both)))
+        #expect(world.loop.step([], atMillis: 60_000).recordCalls == [.faults(.write(FaultMemory(both)))])
         #expect(world.node("b")?.faultRisk == .repairedToday)
-        world.loop.receive(.written, atMillis: 60_000)
-        #expect(world.loop.step([], atMillis: 120_000).faultStoreCall == nil)
+        world.loop.receive(.faults(.written), atMillis: 60_000)
+        #expect(world.loop.step([], atMillis: 120_000).recordCalls.isEmpty)
     }
 
     @Test("a fault while a new node gets its drivers counts only if it outlasts the start", arguments: [false, true])

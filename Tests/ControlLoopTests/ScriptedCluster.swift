@@ -218,7 +218,7 @@ struct ScriptedCluster {
                 self.note("tell \(hold.leader.key.name) that \(hold.missingCount) are missing")
             }
             for cleanup in output.cleanups { self.perform(cleanup) }
-            if let call = output.holdStoreCall {
+            if case .holds(let call)? = output.recordCalls.first(where: { $0.failure == .holds(.failed) }) {
                 self.perform(call)
                 continue
             }
@@ -277,7 +277,7 @@ struct ScriptedCluster {
 
     private mutating func perform(_ call: StoreCall<HoldMemory>) {
         if case .write(let memory) = call { self.storedHolds = memory }
-        self.loop.receive(holds: call == .read ? .read(self.storedHolds) : .written, atMillis: self.now)
+        self.loop.receive(.holds(call == .read ? .read(self.storedHolds) : .written), atMillis: self.now)
     }
 
     private mutating func perform(_ cleanup: Cleanup) {

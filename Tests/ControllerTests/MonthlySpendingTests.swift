@@ -5,6 +5,7 @@ import FakeKubernetesAPI
 import Foundation
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 import PlanReport
 import SchedulingModel
 import Testing

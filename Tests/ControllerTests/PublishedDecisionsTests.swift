@@ -27,7 +27,7 @@ extension Controller {
         // A controller that stops starts no background work.
         self.isStopping = true
         self.apply([.leadershipGained, .observed(cluster)])
-        self.loop.receive(holds: .read(HoldMemory()), atMillis: self.nowMillis)
+        self.loop.receive(.holds(.read(HoldMemory())), atMillis: self.nowMillis)
         self.apply(.tick)
         return self.loop.placements
     }

@@ -21,9 +21,9 @@ struct SpotMarketRecordTests {
             let memory = MarketMemory([spot: evidence], atSeconds: 1_800_000_000)
             var data = MarketMemoryObject.data(of: memory)
             data["offerings"] = .string((data["offerings"]?.string ?? "") + "gpus\tbox\tb\t1\tnan\t-1\t0\nhalf a line")
-            try await stored.write(data, replacing: stored.read(with: client), with: client)
+            try await stored.write(data, replacing: nil, with: client)
             let object = try #require(try await stored.read(with: client))
-            #expect(MarketMemoryObject.memory(among: [object], atSeconds: 1_800_000_000) == memory)
+            #expect(MarketMemoryObject.memory(object.value) == memory)
         }
     }
 

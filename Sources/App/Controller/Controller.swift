@@ -54,7 +54,7 @@ public actor Controller {
     var paths: [ResourcePath] = []
     var reporting = StatusReporting()
     var health = HealthReporting()
-    var memories = MemoryCalls()
+    var records: RecordCalls = RecordCalls()
     nonisolated let inbox = WatchInbox()
     var keptNodes = RepeatFilter<KeptNode>()
     private var findingLog = FindingLog()
@@ -218,9 +218,8 @@ public actor Controller {
         self.importDue?.task.cancel()
         self.takeover?.cancel()
         let running: [Task<Void, Never>] =
-            Array(self.running.values) + Array(self.runningPoolActions.values) + Array(self.memories.tasks.values)
+            Array(self.running.values) + Array(self.runningPoolActions.values) + Array(self.records.tasks.values)
             + [self.reporting.round, self.cleaning, self.health.round].compactMap(\.self)
-            + [self.spending.marketCall, self.spending.recordCall].compactMap(\.self)
         let deadline = Task { [fence = self.election.fence] in
             await fence.waitUntilClosed()
             for task in running { task.cancel() }
@@ -443,10 +442,7 @@ public actor Controller {
         self.perform(output.statusWrites)
         self.perform(output.poolActions)
         self.perform(output.cleanups)
-        self.perform(output.faultStoreCall)
-        self.perform(holds: output.holdStoreCall)
-        self.perform(market: output.marketStoreCall)
-        self.perform(spending: output.spendingStoreCall)
+        self.perform(output.recordCalls)
         self.settleSpending()
         self.count(output.machineEvents)
         self.report(output.leftOverNodes)

@@ -6,7 +6,6 @@ import FoundationEssentials
 import HTTPTransport
 import KubernetesAPI
 import KubernetesClient
-import LoopImport
 import Primitives
 import SchedulingModel
 
@@ -58,12 +57,7 @@ package struct LivePlan {
             let cause = "cannot list the pods of that namespace; name your own with -n"
             return .failed(.unavailable, ["error: \(cause)", "The whole cluster cannot be read either: \(error)"])
         }
-        if written.health.policy.remembersFaults {
-            read.objects += await ClusterReader(client).memories(labeled: FaultMemoryObject.label)
-        }
-        if written.findsPools || !written.pools.isEmpty {
-            read.objects += await ClusterReader(client).memories(labeled: MarketMemoryObject.label)
-        }
+        read.objects += await ClusterReader(client).records(for: written)
         if written.findsPools { read.objects += await PoolSources(client).objects() }
         let (settings, problems) = await Self.completing(written, from: client)
         let warnings = problems.map { "warning: \($0)" }

@@ -121,12 +121,8 @@ package struct PlanRun: Sendable {
         self.progress("importing \(objects.count) objects")
         let claims = objects.compactMap(LaunchClaimObject.claim)
         var others = claims.isEmpty ? objects : objects.filter { LaunchClaimObject.claim($0) == nil }
-        // Among several memories, the controller's cannot be told from others.
-        let memories = objects.filter(FaultMemoryObject.isMemory)
-        let faults = memories.count == 1 ? FaultMemoryObject.memory(memories[0].value) : nil
-        if !memories.isEmpty { others.removeAll(where: FaultMemoryObject.isMemory) }
-        let market = MarketMemoryObject.memory(among: objects, atSeconds: self.request.atSeconds)
-        if others.contains(where: MarketMemoryObject.isMemory) { others.removeAll(where: MarketMemoryObject.isMemory) }
+        let records = ExportedRecords(among: objects, atSeconds: self.request.atSeconds)
+        if others.contains(where: ExportedRecords.isRecord) { others.removeAll(where: ExportedRecords.isRecord) }
         let found = settings.findsPools ? FoundPool.all(in: objects, settings) : []
         let omissions = settings.findsPools ? FoundPool.omissions(in: objects, settings) : []
         var settings = settings
@@ -149,7 +145,7 @@ package struct PlanRun: Sendable {
             return .failed(.badInput, cluster.doubts.filter(\.isLoss).map { "error: \($0.message)" })
         }
         var response = self.plan(
-            cluster, claims, settings, found, omissions: omissions, faults: faults, market: market, objects: others)
+            cluster, claims, settings, found, omissions: omissions, records: records, objects: others)
         response.standardError = Self.text(of: findings) + response.standardError
         return response
     }
@@ -194,7 +190,7 @@ package struct PlanRun: Sendable {
 
     private func plan(
         _ cluster: ImportedCluster, _ claims: [LaunchClaim], _ settings: BerthConfiguration, _ found: [FoundPool],
-        omissions: [String], faults: FaultMemory?, market: MarketMemory?, objects: [ManifestObject]
+        omissions: [String], records: ExportedRecords, objects: [ManifestObject]
     ) -> CommandResponse {
         var snapshot = self.restricted(cluster.snapshot)
         let (pools, findings) = NodePoolBuilder(
@@ -205,7 +201,7 @@ package struct PlanRun: Sendable {
         self.progress("planning \(waiting) pods on \(snapshot.nodes.count) nodes")
         do throws(RefusedPlan) {
             let facts = LoopFacts(
-                faults: faults, market: market, refusals: objects.compactMap(KubeletRefusal.init),
+                records: records, refusals: objects.compactMap(KubeletRefusal.init),
                 stranded: Self.strandedPods(objects, cluster.snapshot),
                 foreign: snapshot.foreignPods(among: objects, settings),
                 allowedOnSpot: found.isEmpty ? [] : Set(snapshot.pods.lazy.filter { $0.node == nil }.map(\.key)))
@@ -273,8 +269,7 @@ package struct PlanRun: Sendable {
 
     /// What the controller's loop would know besides the snapshot.
     private struct LoopFacts {
-        let faults: FaultMemory?
-        var market: MarketMemory?
+        let records: ExportedRecords
         let refusals: [KubeletRefusal]
         /// See `strandedPods`.
         let stranded: [PodKey: ManifestObject]
@@ -295,6 +290,7 @@ package struct PlanRun: Sendable {
         configuration.purchaseDelayMillis = 0
         configuration.pinMillis = 0
         configuration.trustsClaims = true
+        if facts.records.hasSpending { configuration.spendingIntervalMillis = 30_000 }
         configuration.foreignPods = Set(facts.foreign.map(\.state.key))
         configuration.extenderPods = Set(facts.foreign.filter(\.asksExtender).map(\.state.key))
         configuration.podsAllowedOnSpot = facts.allowedOnSpot
@@ -311,8 +307,7 @@ package struct PlanRun: Sendable {
             nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology,
             budgets: snapshot.budgets, pools: pools, claims: claims)
         _ = loop.apply(.leadershipGained, atMillis: 0)
-        if let faults = facts.faults { loop.receive(.read(faults), atMillis: 0) }
-        if let market = facts.market { loop.receive(market: .read(market), atMillis: 0) }
+        for record in facts.records.results { loop.receive(record, atMillis: 0) }
         _ = loop.apply(facts.refusals.map(Event.podRefused) + [.observed(cluster)], atMillis: 0)
         guard let published = loop.published else { preconditionFailure("the control loop published no plan") }
         if case .refused(let violations) = published.verdict {

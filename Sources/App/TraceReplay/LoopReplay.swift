@@ -10,7 +10,7 @@ protocol LoopReplay {
     /// Events that the loop has not seen yet.
     var events: [Event] { get set }
     /// The stored record.
-    var spending: MonthlySpending? { get set }
+    var records: RecordsInMemory { get set }
     var nextAnalysisSeconds: Int64 { get set }
     var now: Int64 { get }
     var needsAnalysis: Bool { get }
@@ -55,7 +55,8 @@ extension LoopReplay {
             for action in output.actions { try self.perform(action) }
             self.events += output.evictionTrials.map { .finished($0.id, .succeeded) }
             self.finishStep(output)
-            if let call = output.spendingStoreCall { self.store(call) }
+            // A replay never restarts, so only the month's limit needs its record.
+            for case .spending(let call) in output.recordCalls { self.store(.spending(call)) }
             guard self.events.isEmpty, self.needsAnalysis, self.nextAnalysisSeconds <= self.now else { continue }
             self.nextAnalysisSeconds = self.now + self.analysisPauseSeconds
             if let request = self.loop.takeAnalysisRequest(atMillis: millis) { self.loop.receive(request.run()) }
@@ -63,11 +64,9 @@ extension LoopReplay {
         } while !self.events.isEmpty || self.loop.nextDeadlineMillis ?? .max <= millis
     }
 
-    private mutating func store(_ call: StoreCall<MonthlySpending?>) {
-        var result = StoreResult.read(
-            Optional(self.spending ?? MonthlySpending(atSeconds: Self.epochSeconds + self.now)))
-        if case .write(let record) = call { (self.spending, result) = (record, .written) }
-        self.loop.receive(spending: result, atMillis: self.now * 1000)
+    private mutating func store(_ call: RecordCall) {
+        let result = self.records.perform(call, atSeconds: Self.epochSeconds + self.now)
+        self.loop.receive(result, atMillis: self.now * 1000)
         self.events.append(.tick)
     }
 }

@@ -91,7 +91,7 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     /// Whether a cycle only places and preempts, and leaves the slow work to the caller's other threads
     /// (`ControlLoop+Background.swift`). If not, each cycle does all the work before `apply` returns.
     package var worksInBackground = false
-    /// Whether the caller answers `Output.holdStoreCall`.
+    /// Whether the caller answers `RecordCall.holds`.
     package var storesHolds = false
     /// Whether the process answers extender calls. It then follows the leader's stored records while it does not lead.
     package var servesExtender = false

@@ -55,13 +55,7 @@ struct Outbox: Sendable {
         return action.id
     }
 
-    mutating func ask(_ call: StoreCall<FaultMemory>) { self.output.faultStoreCall = call }
-
-    mutating func ask(_ call: StoreCall<HoldMemory>) { self.output.holdStoreCall = call }
-
-    mutating func ask(spending call: StoreCall<MonthlySpending?>) { self.output.spendingStoreCall = call }
-
-    mutating func ask(_ call: StoreCall<MarketMemory>) { self.output.marketStoreCall = call }
+    mutating func ask(_ call: RecordCall) { self.output.recordCalls.append(call) }
 
     private mutating func nextActionID() -> ActionID {
         self.lastActionID += 1

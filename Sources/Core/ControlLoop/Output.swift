@@ -9,14 +9,8 @@ package struct Output: Sendable {
     package var cleanups: [Cleanup] = []
     /// To be performed and answered with `ControlLoop.finish`.
     package var statusWrites: [StatusWrite] = []
-    /// To be performed and answered with `ControlLoop.receive`. Without an answer, faults are only kept in memory.
-    package var faultStoreCall: StoreCall<FaultMemory>?
-    /// The same for the holds that the cluster does not show, if the loop `storesHolds`.
-    package var holdStoreCall: StoreCall<HoldMemory>?
-    /// The same for what Berth has learned about spot markets.
-    package var marketStoreCall: StoreCall<MarketMemory>?
-    /// The same for the month's spending. With `spendingIntervalMillis`, nothing is bought without an answer.
-    package var spendingStoreCall: StoreCall<MonthlySpending?>?
+    /// To be performed and answered with `ControlLoop.receive`.
+    package var recordCalls: [RecordCall] = []
     /// Audit records of the actions that `PublishedPlan.decisions` does not have: releases that waited for nominations,
     /// and all decisions of a loop that works in the background.
     package var decisionRecords: [DecisionRecord] = []

@@ -1,7 +1,9 @@
-import ClusterImport
+package import ClusterImport
+import ControlLoop
 public import KubernetesAPI
 public import KubernetesClient
 import LoopImport
+import SchedulingModel
 
 /// Reads a whole cluster once, without changing anything.
 public struct ClusterReader: Sendable {
@@ -32,9 +34,22 @@ public struct ClusterReader: Sendable {
 
     /// The ConfigMaps with this label, in which a controller stores a memory. Empty if the user may not list them.
     package func memories(labeled label: String) async -> [ManifestObject] {
-        let selection = ListSelection(labelSelector: "\(label)=true")
-        return (try? await self.client.list(ResourcePath(apiVersion: "v1", plural: "configmaps"), selection))?.objects
-            ?? []
+        await self.configMaps(ListSelection(labelSelector: "\(label)=true"))
+    }
+
+    /// The records that a controller with this configuration keeps, as far as the user may list them.
+    package func records(for configuration: BerthConfiguration) async -> [ManifestObject] {
+        var labels = configuration.health.policy.remembersFaults ? [FaultMemoryObject.label] : []
+        if configuration.findsPools || !configuration.pools.isEmpty { labels.append(MarketMemoryObject.label) }
+        if configuration.capacity.maxPerMonthMicroUSD != nil { labels.append(MonthlySpending.label) }
+        let holds = HoldMemoryObject.name(lease: "berth-controller")
+        var records = await self.configMaps(ListSelection(fieldSelector: "metadata.name=\(holds)"))
+        for label in labels { records += await self.memories(labeled: label) }
+        return records
+    }
+
+    private func configMaps(_ selection: ListSelection) async -> [ManifestObject] {
+        (try? await self.client.list(ResourcePath(apiVersion: "v1", plural: "configmaps"), selection))?.objects ?? []
     }
 
     /// The same as `read`, but the result also has the names of the collections that were listed.

@@ -11,19 +11,14 @@ package enum FaultMemoryObject {
 
     package static func name(lease: String) -> String { "\(lease)-faults" }
 
-    package static func json(_ memory: FaultMemory, name: String, namespace: String) -> JSONTree {
+    package static func data(of memory: FaultMemory) -> JSONTree {
         let lines = memory.faultsByMachine.sorted { $0.key < $1.key }.flatMap { machine, faults in
             faults.map { fault in
                 let end = fault.endSeconds.map(UTCCalendar.text) ?? "-"
                 return "\(machine) \(fault.signal) \(UTCCalendar.text(secondsSince1970: fault.startSeconds)) \(end)\n"
             }
         }
-        let metadata: JSONTree = [
-            "name": .string(name), "namespace": .string(namespace), "labels": .object([.init(Self.label, "true")]),
-        ]
-        return [
-            "apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": ["faults": .string(lines.joined())],
-        ]
+        return ["faults": .string(lines.joined())]
     }
 
     package static func isMemory(_ object: ManifestObject) -> Bool {

@@ -7,19 +7,22 @@ import SchedulingModel
 package enum HoldMemoryObject {
     package static func name(lease: String) -> String { "\(lease)-holds" }
 
-    package static func json(_ memory: HoldMemory, name: String, namespace: String) -> JSONTree {
+    package static func data(of memory: HoldMemory) -> JSONTree {
         let restarts = memory.restarts.sorted { $0.key < $1.key }.map { gang, restart -> JSONTree in
             var json: JSONTree = ["namespace": .string(gang.namespace), "gang": .string(gang.name)]
             json["since"] = .integer(restart.waitingSinceSeconds)
             json["until"] = .integer(restart.endSeconds)
             return json
         }
-        let data: JSONTree = [
+        return [
             "successors": .string(JSONTree.array(memory.successors.map(Self.json(of:))).text),
             "restarts": .string(JSONTree.array(restarts).text),
         ]
-        let metadata: JSONTree = ["name": .string(name), "namespace": .string(namespace)]
-        return ["apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data]
+    }
+
+    static func isMemory(_ object: ManifestObject) -> Bool {
+        object.kind == "ConfigMap" && object.key.name.hasSuffix(Self.name(lease: ""))
+            && object.value["data"]?["successors"] != nil
     }
 
     /// Unreadable entries are skipped.

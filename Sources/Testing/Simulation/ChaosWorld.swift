@@ -58,7 +58,7 @@ struct ChaosWorld {
         case cleanUp(Int, generation: Int, Cleanup)
         /// A driver publishes the devices of a node.
         case publish(NodeName, [String])
-        case remember(Int, generation: Int, MemoryCall)
+        case remember(Int, generation: Int, RecordCall)
         case watch(Int, epoch: Int, WatchStep)
         case kueue(KueueStep)
         case health(HealthStep)
@@ -84,7 +84,7 @@ struct ChaosWorld {
     let hasLateMembers: Bool
     /// Whether plans have fixes and bounds. These are slow, and only advice.
     let searchesFixes: Bool
-    var memories: Memories = Memories()
+    var memories: RecordsInMemory = RecordsInMemory()
     /// The launch that the node group of each offering records as open.
     var openLaunches: [OfferingKey: OpenLaunch] = [:]
     var generator: SeededGenerator

@@ -1,48 +1,8 @@
 import ControlLoop
-import KubernetesAPI
-import KubernetesClient
 import SchedulingModel
 
-/// The limits in dollars: the month's record, and what the limits hold back.
+/// What the limits in dollars hold back.
 extension Controller {
-    func perform(spending call: StoreCall<MonthlySpending?>?) {
-        guard let call, !self.isStopping else { return }
-        self.spending.recordCall = Task {
-            let result = await self.result(ofSpending: call)
-            guard !self.isStopping else { return }
-            self.loop.receive(spending: result, atMillis: self.nowMillis)
-            if let spent = self.loop.spentThisMonthMicroUSD {
-                self.metrics.set(.spentThisMonth, to: Double(spent) / 1e6)
-            }
-            self.apply(.tick)
-        }
-    }
-
-    private func result(ofSpending call: StoreCall<MonthlySpending?>) async -> StoreResult<MonthlySpending?> {
-        let stored = RecordObject(
-            namespace: self.options.leaseNamespace, name: MonthlySpending.name, label: MonthlySpending.label)
-        do throws(KubernetesError) {
-            if case .write(let record?) = call {
-                // The write fails if somebody has changed the record since it was read.
-                let client = self.client.fenced(by: self.election.fence)
-                try await stored.write(record.data, replacing: self.spending.record, with: client)
-                return .written
-            }
-            self.spending.record = try await stored.read(with: self.client)
-        } catch {
-            self.journal.log(.warning, "the month's spending cannot be recorded", [("problem", "\(error)")])
-            return .failed
-        }
-        let now = (self.loop.configuration.epochMillis + self.nowMillis) / 1000
-        let record = self.spending.record.map { MonthlySpending($0.value) } ?? MonthlySpending(atSeconds: now)
-        if record == nil {
-            self.journal.log(
-                .warning, "nothing is bought: the month's record is unreadable; correct or delete it",
-                [("configMap", "\(stored.namespace)/\(stored.name)")])
-        }
-        return .read(record)
-    }
-
     /// Sets the metrics of the limits, and of the pods that they hold back.
     func noteSpendLimits(_ published: PublishedPlan) {
         var limits: [[String]: Double] = [:]

@@ -1,5 +1,4 @@
 import ControlLoop
-import KubernetesAPI
 package import PlanReport
 import SchedulingModel
 
@@ -15,11 +14,6 @@ struct SpendMeter {
     var idlePerHourMicroUSD: Int64 = 0
     /// The pods whose eviction has been counted, until they are gone. An eviction may be tried several times.
     var evicted: Set<PodTarget> = []
-    var marketCall: Task<Void, Never>?
-    var marketProblem: String?
-    var recordCall: Task<Void, Never>?
-    /// The ConfigMap with the month's spending, as last read.
-    var record: ManifestObject?
     var savings = Savings()
 
     struct Spent {

@@ -46,7 +46,7 @@ package struct JobReplay: LoopReplay {
     private var hurriesUntilSeconds = Int64.min
     private let checkpoints: Checkpoints
     var loop: ControlLoop
-    var spending: MonthlySpending?
+    var records: RecordsInMemory = RecordsInMemory()
     private var cloud: ReplayCloud?
     private var script: ReplayScript?
     private var outcomes: [JobOutcome]

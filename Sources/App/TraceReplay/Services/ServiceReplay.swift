@@ -26,7 +26,7 @@ package struct ServiceReplay: LoopReplay {
 
     var loop: ControlLoop
     var events: [Event]
-    var spending: MonthlySpending?
+    var records: RecordsInMemory = RecordsInMemory()
     var nextAnalysisSeconds: Int64 = .min
     private(set) var now: Int64 = 0
     /// In the order of their starts.

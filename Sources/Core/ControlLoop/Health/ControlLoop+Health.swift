@@ -2,12 +2,6 @@ import SchedulingModel
 
 /// Every node passes through the `HealthTracker` before the rest of the loop sees it.
 extension ControlLoop {
-    /// Takes the result of `Output.faultStoreCall`, or a memory that was read in another way. The next `apply` uses it.
-    package mutating func receive(_ result: StoreResult<FaultMemory>, atMillis time: Int64) {
-        self.advanceClock(toMillis: time)
-        self.health.finishStoreCall(result, nodes: self.nodes, self.now)
-    }
-
     /// The report of the node whose fault causes an eviction; nil if the eviction has another cause.
     package func fault(behind reason: EvictionReason) -> String? {
         if case .interrupted(let node) = reason { return self.interrupted.fault(on: node, self.cluster) }
@@ -56,7 +50,7 @@ extension ControlLoop {
         self.judgeAgain(self.health.reviewRefusals(self.nodes, now), now)
         self.judgeAgain(self.health.takeStale(now), now)
         self.health.reviewOutage(nodeCount: self.nodes.count, now)
-        if let call = self.health.takeStoreCall(isLeader: self.isLeader, now) { self.outbox.ask(call) }
+        if let call = self.health.takeStoreCall(isLeader: self.isLeader, now) { self.outbox.ask(.faults(call)) }
     }
 
     private mutating func judgeAgain(_ names: [NodeName], _ now: Instant) {

@@ -3,9 +3,7 @@ extension ControlLoop {
     /// How long a new leader waits for the memory before it plans without it.
     private static let recallMillis: Int64 = 2000
 
-    /// Takes the result of `Output.holdStoreCall`. The next `apply` uses it.
-    package mutating func receive(holds result: StoreResult<HoldMemory>, atMillis time: Int64) {
-        self.advanceClock(toMillis: time)
+    mutating func take(holds result: StoreResult<HoldMemory>) {
         let before = self.holdStore.stored ?? HoldMemory()
         self.holdStore.finish(result, self.now)
         if self.followsLeader {
@@ -39,6 +37,6 @@ extension ControlLoop {
         guard let due = self.holdStoreDeadline, due <= now,
             let call = self.holdStore.call(for: self.holds.memory(self.configuration))
         else { return }
-        self.outbox.ask(call)
+        self.outbox.ask(.holds(call))
     }
 }

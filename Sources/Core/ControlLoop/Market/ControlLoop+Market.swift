@@ -7,9 +7,7 @@ extension ControlLoop {
     /// The further pause between two reads by a process that `followsLeader`.
     private static let followMillis: Int64 = 25_000
 
-    /// Takes the result of `Output.marketStoreCall`, or a memory that was read in another way.
-    package mutating func receive(market result: StoreResult<MarketMemory>, atMillis time: Int64) {
-        self.advanceClock(toMillis: time)
+    mutating func take(market result: StoreResult<MarketMemory>) {
         self.marketStore.finish(result, self.now)
         if self.followsLeader { self.marketStore.readAgain(self.now + Self.followMillis) }
         guard case .read(let stored) = result, !stored.evidence.isEmpty else { return }
@@ -42,6 +40,6 @@ extension ControlLoop {
         else { return }
         // There is no need for an object without evidence.
         if case .write(let memory) = call, memory.evidence.isEmpty { return self.marketStore.finish(.written, now) }
-        self.outbox.ask(call)
+        self.outbox.ask(.market(call))
     }
 }

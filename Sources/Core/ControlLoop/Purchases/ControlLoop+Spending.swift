@@ -8,9 +8,7 @@ extension ControlLoop {
     /// Nil without a limit for the month, or without a record that makes sense.
     package var spentThisMonthMicroUSD: Int64? { self.monthlyLimit.record?.spentMicroUSD }
 
-    /// Takes the result of `Output.spendingStoreCall`. A record that makes no sense is read as nil.
-    package mutating func receive(spending result: StoreResult<MonthlySpending?>, atMillis time: Int64) {
-        self.advanceClock(toMillis: time)
+    mutating func take(spending result: StoreResult<MonthlySpending?>) {
         self.monthlyLimit.finishCall(self.now)
         let rate = self.heldMachines.reduce(Int64(0)) { $0.addingSaturated($1.pricePerHourMicroUSD) }
         self.monthlyLimit.take(
@@ -19,7 +17,7 @@ extension ControlLoop {
         // Only a leader that has read the launch claims knows the machines.
         guard case .read = result, self.isLeader, self.hasSynced, let record = self.monthlyLimit.record else { return }
         self.monthlyLimit.beginWrite()
-        self.outbox.ask(spending: .write(record))
+        self.outbox.ask(.spending(.write(record)))
     }
 
     /// - Returns: Whether the pools have changed.
@@ -34,6 +32,6 @@ extension ControlLoop {
     mutating func readSpending(_ now: Instant) {
         guard let due = self.monthlyLimit.deadline, due <= now else { return }
         self.monthlyLimit.beginCall()
-        self.outbox.ask(spending: .read)
+        self.outbox.ask(.spending(.read))
     }
 }

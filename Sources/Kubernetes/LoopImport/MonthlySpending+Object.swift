@@ -1,14 +1,14 @@
-import ControlLoop
-import KubernetesAPI
+package import ControlLoop
+package import KubernetesAPI
 import Primitives
 
 /// The record as a ConfigMap.
 extension MonthlySpending {
-    static let name = "berth-spending"
-    static let label = "berth.dev/spending"
+    package static let name = "berth-spending"
+    package static let label = "berth.dev/spending"
 
     /// Nil if the object is not a readable record.
-    init?(_ object: JSONValue) {
+    package init?(_ object: JSONValue) {
         func number(_ key: String) -> Int64? {
             object["data"]?[key]?.string.flatMap { Int64($0) }.flatMap { $0 >= 0 ? $0 : nil }
         }
@@ -18,7 +18,7 @@ extension MonthlySpending {
         self.init(atSeconds: time, spentMicroUSD: spent, perHourMicroUSD: rate)
     }
 
-    var data: JSONTree {
+    package var data: JSONTree {
         [
             "time": .string(UTCCalendar.text(secondsSince1970: self.atSeconds)),
             "spentMicroUSD": .string(String(self.spentMicroUSD)),

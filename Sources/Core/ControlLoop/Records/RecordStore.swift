@@ -1,4 +1,4 @@
-/// A call to the object that stores a memory of the loop. The caller passes the result to `ControlLoop.receive`.
+/// A call to the object that stores one record. See `RecordCall`.
 package enum StoreCall<Memory: Hashable & Sendable>: Hashable, Sendable {
     case read
     case write(Memory)
