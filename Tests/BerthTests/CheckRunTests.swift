@@ -19,6 +19,7 @@ private struct SetUp: Sendable {
     var editOfRights = ("", "")
     var renewsLease = true
     var hasGatedPod = false
+    var hasAutoscaler = false
     var hasWebhook = true
     var hasPolicy = false
     var selector = ""
@@ -102,6 +103,12 @@ private struct SetUp: Sendable {
         if self.hasGatedPod {
             let spec = "schedulingGates: [{name: berth.dev/placement}], \(SmallPlan.containers(gpus: 1))"
             try await self.create("v1/Pod", "train", in: "ml", "spec: {\(spec)}")
+        }
+        if self.hasAutoscaler {
+            try await self.create("v1/ConfigMap", "cluster-autoscaler-status", in: "kube-system")
+            let condition: JSONTree = ["type": "berth.dev/Placed", "status": "False", "reason": "InsufficientGPUs"]
+            try await self.admin.patch(
+                ResourcePath.pod("ml", "train").subresource("status"), .strategic, ["status": ["conditions": [condition]]])
         }
         for (name, node) in [("n1", (offers: "nvidia.com/gpu: 8", labels: "rack: r1")), ("n2", self.secondNode)] {
             let labels = "labels: {nvidia.com/gpu.present: 'true', \(node.labels)}"
@@ -189,6 +196,9 @@ struct CheckRunTests {
     private static let broken: [Case] = [
         Case("no right to evict", "rights MissingRights", "lacks the right to create pods/eviction") {
             $0.editOfRights = ("[pods/eviction]", "[pods/log]")
+        },
+        Case("a pod that only another autoscaler could serve", "autoscaler HiddenFromAutoscaler", "pools: auto") {
+            ($0.hasGatedPod, $0.hasAutoscaler) = (true, true)
         },
         Case("no right to read Jobs", "rights MissingRights", "list/watch jobs (batch)") {
             $0.editOfRights = ("[jobs, cronjobs]", "[cronjobs]")

@@ -15,7 +15,7 @@ extension Controller {
         guard published.isAccepted else { return }
         let (metrics, settings) = (self.metrics, self.observer.reportSettings)
         let (cache, queued) = (self.cache, await self.queuedWorkloads())
-        let configuration = self.configuration
+        let (configuration, autoscaler) = (self.configuration, self.otherAutoscaler)
         let savings = self.savings()
         var report = await self.analysisThread.run { [published] in
             metrics.show(published.plan)
@@ -23,6 +23,7 @@ extension Controller {
             var report = PlanReport(published, settings: settings)
             (report.queued, report.savings) = (queued, savings)
             report.warnOfMissingGates(configuration) { cache.object(.pods, $0) }
+            report.noteHiddenPods(from: autoscaler, configuration) { cache.object(.pods, $0) }
             report.reviewGuarantees(
                 namespaces: Set(cache.objects(ResourcePath(apiVersion: "v1", plural: "namespaces")).map(\.key.name)))
             return report

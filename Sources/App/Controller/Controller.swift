@@ -24,6 +24,7 @@ public actor Controller {
 
     var loop: ControlLoop
     var queuedWork = QueuedWork()
+    var otherAutoscaler: OtherAutoscaler?
     private(set) var cache = ClusterCache(paths: [])
     private(set) var observer: ClusterObserver
     private let began = ContinuousClock.now
@@ -102,6 +103,8 @@ public actor Controller {
         loop.triesEvictions = true
         loop.isDryRun = options.isDryRun
         loop.bookingTimes = options.bookingTimes
+        loop.limitsSpending =
+            configuration.capacity.maxPerHourMicroUSD != nil || configuration.capacity.maxPerMonthMicroUSD != nil
         if options.capacity != nil, !options.isDryRun {
             loop.spendingIntervalMillis = Int64(options.spendingInterval.inSeconds * 1000)
         }
@@ -172,6 +175,7 @@ public actor Controller {
         election.onRestore = { await self.noteRestore() }
         await withDiscardingTaskGroup { [election] group in
             for path in paths { group.addTask { await self.follow(path) } }
+            group.addTask { await self.followOtherAutoscaler() }
             if !self.options.isDryRun {
                 self.metrics.set(.leader, to: 0)
                 group.addTask {
@@ -205,7 +209,7 @@ public actor Controller {
         (self.queue, self.marksInQueue, self.cleanupsInQueue, self.answers) = ([], [], [], [])
         (self.accepted, self.unpublishedDecisions, self.importDue, self.leaseProblem) = (nil, [], nil, nil)
         (self.reporting, self.health, self.queuedWork) = (StatusReporting(), HealthReporting(), QueuedWork())
-        self.isStopping = false
+        (self.otherAutoscaler, self.isStopping) = (nil, false)
         self.reportWatches()
     }
 

@@ -151,12 +151,11 @@ extension Journal {
         self.write(audit: line)
     }
 
-    /// Records that a pod is left to kube-scheduler, because Berth cannot evaluate a device selector.
-    func auditUngating(of pod: PodKey, uid: String) {
+    /// Records that a pod is left to kube-scheduler.
+    func auditUngating(of pod: PodKey, uid: String, because reason: String) {
         self.write(audit: [
             "time": .string(Timestamp.now()), "level": "audit", "action": "ungate", "namespace": .string(pod.namespace),
-            "pod": .string(pod.name), "uid": .string(uid),
-            "reason": .string(ReasonCode.deviceSelectorUndecided.rawValue),
+            "pod": .string(pod.name), "uid": .string(uid), "reason": .string(reason),
         ])
     }
 

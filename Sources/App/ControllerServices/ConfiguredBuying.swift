@@ -20,7 +20,7 @@ final class ConfiguredBuying: Sendable {
     /// Nil if no pool has a provider and pool discovery is off. Otherwise adds to `settings` what the providers report
     /// about their pools.
     init?(_ settings: inout BerthConfiguration, _ client: KubernetesClient, _ journal: Journal) async {
-        guard settings.findsPools || settings.pools.contains(where: { $0.provider != nil }) else { return nil }
+        guard settings.buysNodes else { return nil }
         let capacity = settings.capacity
         let isLimited =
             settings.findsPools

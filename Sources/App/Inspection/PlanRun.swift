@@ -239,6 +239,8 @@ package struct PlanRun: Sendable {
             report.warnings += doubts.map(PlanWarning.init)
             report.warnOfMissingGates(settings, in: objects)
             report.warnOfCopiedDevices()
+            lazy var pods = Dictionary(objects.lazy.filter { $0.kind == "Pod" }.map { ($0.key, $0) }) { $1 }
+            report.noteHiddenPods(from: OtherAutoscaler(among: objects), settings) { pods[$0] }
             report.reviewGuarantees(
                 namespaces: Set(objects.map { $0.kind == "Namespace" ? $0.key.name : $0.key.namespace }))
             self.progress("writing the plan")

@@ -20,7 +20,9 @@ extension PlanReport {
                 "\(reason). \(self.text(of: shortfall, pending)). Berth tries again \(when) the pool or its DaemonSets change"
         }
         let fix = self.wayOut(of: pending).map { ". Fix: \($0)" } ?? ""
-        guard let obstacle = self.purchases?.unserved(pending.pod)?.obstacle else { return reason + fix }
+        guard let obstacle = self.hiddenPods[pending.pod] ?? self.purchases?.unserved(pending.pod)?.obstacle else {
+            return reason + fix
+        }
         // The fix would be one more node, which cannot be bought.
         if case .addNodes? = pending.fix { return "\(reason). \(obstacle)" }
         return "\(reason). \(obstacle)\(fix)"

@@ -34,6 +34,8 @@ public struct PlanReport: Sendable {
     package var impairedGangs: [ImpairedGang] = []
     /// The pods and gangs that hold devices and do no work, the most devices first.
     package var idleHolders: [IdleHolder] = []
+    /// Why no program buys a node for each of these pods, as a sentence without a full stop.
+    package var hiddenPods: [PodKey: String] = [:]
     /// Running work that is moved for gangs.
     package var gangMoves: [GangMove] = []
     /// The time of the plan, in seconds since 1970.

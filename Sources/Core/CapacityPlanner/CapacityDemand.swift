@@ -45,7 +45,7 @@ struct CapacityDemand {
             {
                 return false
             }
-            return Self.isForLackOfNodes(pod.reason) && rollouts.allowsNode(for: pod)
+            return pod.reason.isForLackOfNodes && rollouts.allowsNode(for: pod)
         }
         var byGang: [PodGroupKey: [PendingPod]] = [:]
         for pod in pending {
@@ -99,11 +99,13 @@ struct CapacityDemand {
         guard let group = snapshot.group(key) else { return [] }
         return group.topology.filter(\.isRequired).map(\.axis) + (group.exclusiveAxis.map { [$0] } ?? [])
     }
+}
 
+extension ReasonCode {
     /// Whether new nodes could remove the reason. New nodes cannot provide a missing claim, correct an invalid spec or
     /// create missing members.
-    static func isForLackOfNodes(_ reason: ReasonCode) -> Bool {
-        switch reason {
+    package var isForLackOfNodes: Bool {
+        switch self {
         case .volumeUnavailable, .volumeInUse, .tooFewMembers, .groupInvalid, .invalidRequest, .pinnedNodeUnavailable,
             .incompleteDevicePool, .deviceSelectorFailed, .tooManyDevices, .claimMissing, .claimBeingDeleted,
             .deviceClassMissing, .claimAllocatedElsewhere, .deviceSelectorUndecided, .aboveGuarantee, .placementRefused,

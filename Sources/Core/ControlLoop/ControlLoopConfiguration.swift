@@ -84,6 +84,8 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     /// Whether the pools beside Karpenter or cluster-autoscaler leave ordinary pods to that autoscaler. A plan turns
     /// this off: it shows what is needed, whichever program buys it.
     package var leavesPodsToAutoscaler = true
+    /// Whether the settings limit the spending on all pools together, even if there is no pool.
+    package var limitsSpending: Bool = false
     /// Whether Berth may taint nodes. If not, only Berth's own plans avoid an interrupted node.
     public var taintsNodes = true
     package var health = HealthPolicy()

@@ -110,6 +110,9 @@ public struct BerthConfiguration: Hashable, Sendable {
 }
 
 extension BerthConfiguration {
+    /// Whether the controller buys nodes, as far as the settings tell.
+    package var buysNodes: Bool { self.findsPools || self.pools.contains { $0.provider != nil } }
+
     /// Whether an hourly limit applies to the pool's purchases. The month's limit alone allows its whole sum per hour.
     package func limitsSpending(of pool: PoolSettings) -> Bool {
         pool.maxPerHourMicroUSD ?? self.capacity.maxPerHourMicroUSD != nil

@@ -68,6 +68,14 @@ rules:
   - apiGroups: [ray.io]
     resources: [rayclusters, rayjobs, rayservices]
     verbs: [list, watch]
+  # Whether Karpenter or cluster-autoscaler may buy a node for a pod once it has no gate.
+  - apiGroups: [karpenter.sh]
+    resources: [nodepools]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [cluster-autoscaler-status]
+    verbs: [list]
   # A fresh look at one pod after a conflict; the gate removed and the pin set.
   - apiGroups: [""]
     resources: [pods]

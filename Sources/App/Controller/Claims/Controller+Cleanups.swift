@@ -30,7 +30,11 @@ extension Controller {
         else { return }
         switch cleanup.kind {
         case .freeClaims: await self.freeClaims(of: pod, key)
-        case .ungate: await self.ungate(pod, key)
+        case .ungate: await self.ungate(pod, key, because: ReasonCode.deviceSelectorUndecided.rawValue)
+        case .handOver(let autoscaler):
+            guard await self.ungate(pod, key, because: UnservedPod.Reason.leftToAutoscaler.rawValue) else { return }
+            self.reporting.events.append(ClusterEvent(handing: cleanup.target, to: autoscaler))
+            self.reportStatus()
         case .setDeletionCost(let cost): await self.setDeletionCost(of: pod, key, to: cost)
         }
     }
@@ -46,14 +50,18 @@ extension Controller {
         self.importSoon()
     }
 
-    private func ungate(_ pod: ManifestObject, _ key: PodKey) async {
-        guard let patch = ReleasePatch(ungating: pod, gate: self.configuration.placementGate) else { return }
+    /// - Returns: Whether the gate was removed.
+    @discardableResult
+    private func ungate(_ pod: ManifestObject, _ key: PodKey, because reason: String) async -> Bool {
+        guard let patch = ReleasePatch(ungating: pod, gate: self.configuration.placementGate) else { return false }
         do throws(KubernetesError) {
             try await self.client.fenced(by: self.election.fence).patch(
                 .pod(key.namespace, key.name), .json, patch.operations)
-            self.journal.auditUngating(of: key, uid: pod.uid)
+            self.journal.auditUngating(of: key, uid: pod.uid, because: reason)
+            return true
         } catch {
             self.journal.log(.warning, "scheduling gate not removed", [("pod", "\(key)"), ("error", "\(error)")])
+            return false
         }
     }
 

@@ -87,6 +87,9 @@ package struct CheckRun {
                     configuration: installation.configuration, servesExtender: installation.servesExtender
                 ).outcome(client)
             },
+            await result("autoscaler") { () throws(KubernetesError) in
+                try await AutoscalerCheck(installation: installation).outcome(client)
+            },
         ]
     }
 }

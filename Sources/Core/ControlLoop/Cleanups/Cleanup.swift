@@ -13,6 +13,8 @@ package struct Cleanup: Hashable, Sendable {
         /// selector that Berth cannot evaluate, for the other members of its gang, for a pod of another scheduler,
         /// and for one that holds up the released members of its PodGroup.
         case ungate
+        /// The same for a pod of `Handovers`, with the autoscaler's name.
+        case handOver(to: String)
         /// See `DeletionCosts`.
         case setDeletionCost(Int32)
     }

@@ -1,4 +1,4 @@
-import SchedulingModel
+package import SchedulingModel
 
 /// Decides which pods need a `Cleanup`, and repeats it with growing pauses until the watch shows its effect.
 struct Cleanups: Sendable {
@@ -9,6 +9,9 @@ struct Cleanups: Sendable {
         /// The released pod that waits for this one's gate.
         var heldUp: PodKey?
     }
+
+    /// Nil if the cluster has none, or if no pod is left to it.
+    var autoscaler: OtherAutoscaler?
 
     private var needs: [PodKey: (need: Need, call: RetryState)] = [:]
 
@@ -25,7 +28,9 @@ struct Cleanups: Sendable {
 
     var nextStep: Instant? { self.needs.values.lazy.compactMap(\.call.deadline).min() }
 
-    func survey(_ plan: Plan, _ view: ClusterView) -> [Proposal] {
+    /// - Parameter purchases: Nil if the survey has not decided what to buy.
+    func survey(_ plan: Plan, after purchases: PurchasePlan?, _ view: ClusterView) -> [Proposal] {
+        let handedOver = self.autoscaler.map { Handovers(to: $0, view).pods(in: plan, after: purchases) } ?? []
         let gangs = Set(plan.pending.lazy.filter { $0.reason == .deviceSelectorUndecided }.compactMap(\.group))
         // From Kubernetes 1.37, kube-scheduler binds no pod of a PodGroup while one of them has a gate.
         lazy var released = Dictionary(
@@ -42,6 +47,9 @@ struct Cleanups: Sendable {
                 let isUndecided =
                     pending.reason == .deviceSelectorUndecided || pending.group.map(gangs.contains) == true
                 if isUndecided { return Need(kind: .ungate, pod: pod) }
+                if let autoscaler = self.autoscaler, handedOver.contains(pending.pod) {
+                    return Need(kind: .handOver(to: autoscaler.name), pod: pod)
+                }
                 return pod.schedulingGroup.flatMap { released[$0] }.map { Need(kind: .ungate, pod: pod, heldUp: $0) }
             case .scheduler: return nil
             }
@@ -120,6 +128,13 @@ extension ObservedPod {
 }
 
 extension ControlLoop {
+    /// Takes the cluster's other autoscaler, or nil if it has none. The next `apply` uses it.
+    package mutating func use(_ autoscaler: OtherAutoscaler?) {
+        self.cleanups.autoscaler = autoscaler
+        self.outbox.requestCycle()
+        self.requestAnalysis()
+    }
+
     /// Whether a requested cleanup is still needed. The loop may have placed the pod since.
     package func needs(_ cleanup: Cleanup) -> Bool { self.cleanups.needs(cleanup, self.view) }
 

@@ -31,6 +31,7 @@ extension ControlLoop {
         } catch {
             decision.violations = error.violations
         }
+        draft.add(draft.loop.cleanups.survey(plan, after: decision.purchases, draft.view))
         draft.loop.purchasing.scheduleSurvey(draft.view)
         draft.loop.consolidation.scheduleSurvey(draft.view)
         let basis = CapacitySurvey.Basis(
@@ -94,7 +95,6 @@ private struct Draft {
         self.add(self.loop.recovery.survey(plan, snapshot, isNews: isNews, self.view))
         self.add(self.loop.startTimeouts.survey(self.view))
         self.add(Borrowers.survey(plan, self.view))
-        self.add(self.loop.cleanups.survey(plan, self.view))
         guard self.loop.managesNodes else {
             self.loop.recovery.noteGangsOnTheirWay(nil)
             return CapacityDecision()

@@ -116,8 +116,9 @@ extension CapacitySettings {
         self.init()
         fields.refuseFields(besides: [
             "lostWorkHours", "restartHours", "emptyDelaySeconds", "unreadyDelaySeconds", "consolidateAfterSeconds",
-            "hoursPerWeek", "maxUSDPerHour", "maxUSDPerMonth",
+            "hoursPerWeek", "maxUSDPerHour", "maxUSDPerMonth", "leavePodsToAutoscaler",
         ])
+        self.leavesPodsToAutoscaler = fields.boolean("leavePodsToAutoscaler") ?? true
         self.maxPerHourMicroUSD = fields.spendLimit("maxUSDPerHour")
         self.maxPerMonthMicroUSD = fields.spendLimit("maxUSDPerMonth")
         let (hoursOfAYear, secondsOfAMonth) = (8760, 2_592_000)

@@ -123,6 +123,8 @@ public struct CapacitySettings: Hashable, Sendable {
     public var maxPerHourMicroUSD: Int64?
     /// The limit on the cost of all bought machines in a calendar month (UTC), in millionths of a dollar; nil for none.
     public var maxPerMonthMicroUSD: Int64?
+    /// Whether a gated pod that only another autoscaler can get a node for loses its gate.
+    package var leavesPodsToAutoscaler: Bool = true
 
     public init() {}
 }

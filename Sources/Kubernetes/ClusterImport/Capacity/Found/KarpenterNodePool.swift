@@ -271,7 +271,7 @@ struct KarpenterNodePool {
         KarpenterNodeClass.quantity(value)?.units(rounding: .down)
     }
 
-    private static func taints(_ value: JSONValue?) -> [Taint] {
+    static func taints(_ value: JSONValue?) -> [Taint] {
         (value.map { Array($0.elements) } ?? []).compactMap { taint in
             guard let key = taint["key"]?.string,
                 let effect = taint["effect"]?.string.flatMap(Taint.Effect.init(rawValue:))

@@ -1,0 +1,41 @@
+/// Karpenter or cluster-autoscaler, as far as the cluster's objects show what it buys. Neither sees a gated pod.
+package struct OtherAutoscaler: Hashable, Sendable {
+    /// What is known about the nodes of a pool. By default they may suit any pod.
+    package struct Pool: Hashable, Sendable {
+        package var mayHaveAccelerators: Bool = true
+        package var taints: [Taint] = []
+        /// For some label keys, all values that a node may have.
+        package var labelValues: [String: Set<String>] = [:]
+
+        package init() {}
+    }
+
+    package let name: String
+    private let pools: [Pool]
+
+    package init(name: String, pools: [Pool]) { (self.name, self.pools) = (name, pools) }
+
+    /// False only if it certainly buys no node for the pod.
+    package func mayServe(_ pod: PodState) -> Bool {
+        let constraints = pod.constraints
+        return constraints.nodeSelector[NodePool.label] == nil
+            && self.pools.contains { pool in
+                (pool.mayHaveAccelerators || !pod.usesDevices) && !pool.taints.contains(where: constraints.refuses)
+                    && constraints.nodeSelector.allSatisfy { pool.labelValues[$0.key]?.contains($0.value) ?? true }
+            }
+    }
+
+    /// What to tell the owner of pods that it does not see.
+    package var remedy: String {
+        "let Berth buy nodes with pools: auto in berth.yaml (chart: configuration.pools=auto)"
+    }
+}
+
+extension PodState {
+    /// Whether the pod asks for a part of a card. Only Berth keeps such pods within a card's memory.
+    package var asksForShare: Bool {
+        self.deviceRequests.contains {
+            $0.kind == .slot || $0.kind == .fraction || $0.memoryMiBPerDevice != nil || $0.thousandthsPerDevice != nil
+        }
+    }
+}

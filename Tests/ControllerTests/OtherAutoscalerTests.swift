@@ -1,0 +1,52 @@
+import ClusterImport
+import KubernetesAPI
+import KubernetesClient
+import SchedulingModel
+import Synchronization
+import Testing
+
+@testable import Controller
+
+@Suite("Beside another autoscaler, without pools")
+struct OtherAutoscalerTests {
+    @Test("a single pod is left to it and told so; a gang keeps its gate and is told the setting")
+    func handsOver() async throws {
+        let cluster = Cluster()
+        try await cluster.client.create(
+            ["metadata": ["name": "cluster-autoscaler-status"]],
+            in: ResourcePath(apiVersion: "v1", plural: "configmaps", namespace: "kube-system"))
+        try await cluster.addNode("small", gpus: 4)
+        try await cluster.addGroup("g", minMember: 1)
+        try await cluster.addPod("single", gated: true)
+        try await cluster.withController(cluster.controller()) {
+            try await eventually("the gate is removed") { try await !cluster.isGated("single") }
+            #expect(try await cluster.pin(of: "single") == nil)
+            try await cluster.addPod("member", group: "g", gated: true)
+            try await eventually("the gang is told the setting") {
+                try await cluster.condition("berth.dev/Placed", of: "member")?["message"]?.string?
+                    .contains("pools: auto") == true
+            }
+            #expect(try await cluster.isGated("member"))
+            try await eventually("the pod has an event") {
+                try await cluster.client.list(ResourcePath(apiVersion: "events.k8s.io/v1", plural: "events")).objects
+                    .contains { $0.value["reason"]?.string == "LeftToAutoscaler" }
+            }
+        }
+    }
+
+    @Test(
+        "a NodePool may serve a GPU pod unless it is static, or allows only other machines",
+        arguments: [("g", "", true), ("c", "", false), ("g", "replicas: 2,", false)])
+    func nodePools(category: String, more: String, serves: Bool) {
+        let text = """
+            {apiVersion: karpenter.sh/v1, kind: NodePool, metadata: {name: p}, spec: {\(more) template: {spec: {
+              nodeClassRef: {group: karpenter.k8s.aws, kind: EC2NodeClass, name: c},
+              requirements: [{key: karpenter.k8s.aws/instance-category, operator: In, values: [\(category)]}]}}}}
+            """
+        let autoscaler = OtherAutoscaler(among: ManifestReader.read(Array(text.utf8), file: "p.yaml").objects)
+        let pod = PodState(
+            key: PodKey(namespace: "ml", name: "p"),
+            deviceRequests: [DeviceRequest(resource: .nvidiaGPU, kind: .whole, count: 1)])
+        #expect((autoscaler?.mayServe(pod) ?? false) == serves)
+    }
+}
