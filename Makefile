@@ -22,7 +22,7 @@ setup: ## install the Debian packages that are missing (libsimdjson-dev, ...)
 	@Scripts/setup.sh
 
 build: setup ## build the berth executable, optimised: .build/release/berth
-	$(SWIFT) build -c release --product berth
+	BERTH_COMMIT=$$(git rev-parse --short=8 HEAD 2>/dev/null || echo unknown) $(SWIFT) build -c release --product berth
 
 debug: setup ## build berth and fake-apiserver quickly, without optimisation: .build/debug
 	$(SWIFT) build $(DEBUG_FLAGS) --product berth

@@ -67,6 +67,9 @@ let package = Package(
         .systemLibrary(name: "CMicroHTTPD", path: "Sources/C/CMicroHTTPD", providers: [.apt(["libmicrohttpd-dev"])]),
         .systemLibrary(name: "COpenSSL", path: "Sources/C/COpenSSL", providers: [.apt(["libssl-dev"])]),
         .systemLibrary(name: "CZlib", path: "Sources/C/CZlib", providers: [.apt(["zlib1g-dev"])]),
+        .target(
+            name: "CBuildInfo", path: "Sources/C/CBuildInfo",
+            cSettings: [.define("BERTH_COMMIT", to: "\"\(Context.environment["BERTH_COMMIT"] ?? "unknown")\"")]),
         .target(name: "CJSONDocument", path: "Sources/C/CJSONDocument", linkerSettings: [.linkedLibrary("simdjson")]),
 
         module("Primitives", on: .core),
@@ -208,8 +211,8 @@ let package = Package(
         executable(
             "Berth", on: .app,
             imports: [
-                "Advising", "AuditLog", "ClusterHistory", "ClusterImport", "CommandIO", "Comparing", "Controller",
-                "ControllerServices", "HTTPServing",
+                "Advising", "AuditLog", "CBuildInfo", "ClusterHistory", "ClusterImport", "CommandIO", "Comparing",
+                "Controller", "ControllerServices", "HTTPServing",
                 "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient", "SchedulingModel", "ServingAdvisor",
                 "Simulation", "TraceReplay", "TraceRuns", "Uninstalling",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),

@@ -108,7 +108,8 @@ private struct SetUp: Sendable {
             try await self.create("v1/ConfigMap", "cluster-autoscaler-status", in: "kube-system")
             let condition: JSONTree = ["type": "berth.dev/Placed", "status": "False", "reason": "InsufficientGPUs"]
             try await self.admin.patch(
-                ResourcePath.pod("ml", "train").subresource("status"), .strategic, ["status": ["conditions": [condition]]])
+                ResourcePath.pod("ml", "train").subresource("status"), .strategic,
+                ["status": ["conditions": [condition]]])
         }
         for (name, node) in [("n1", (offers: "nvidia.com/gpu: 8", labels: "rack: r1")), ("n2", self.secondNode)] {
             let labels = "labels: {nvidia.com/gpu.present: 'true', \(node.labels)}"

@@ -1,4 +1,5 @@
 import ArgumentParser
+import CBuildInfo
 import CommandIO
 import Controller
 
@@ -11,8 +12,11 @@ struct Berth: AsyncParsableCommand {
         subcommands: [
             PlanCommand.self, ExplainCommand.self, QueueCommand.self, PoolsCommand.self, ControllerCommand.self,
             SimulateCommand.self, AdviseCommand.self, UsageCommand.self, AuditCommand.self, CleanupCommand.self,
-            CheckCommand.self, CompareCommand.self, NamesCommand.self,
+            CheckCommand.self, CompareCommand.self, SnapshotCommand.self, NamesCommand.self,
         ])
+
+    /// From the environment variable `BERTH_COMMIT` of the build, or `unknown`.
+    static let commit: String = String(cString: berth_commit())
 
     static func main() async {
         ProcessMemory.prepareForLargeClusters()

@@ -100,6 +100,7 @@ struct ControllerCommand: AsyncParsableCommand {
             extenderListen: self.extenderListen, extenderTLS: self.extenderTLS,
             extenderAnyClient: self.extenderAnyClient, extenderBind: self.extenderBind, httpListen: self.httpListen,
             portsFile: self.portsFile, leaseNamespace: self.leaseNamespace, dryRun: self.dryRun)
+        (request.version, request.commit) = (Berth.configuration.version, Berth.commit)
         request.webhookListen = self.webhookListen
         request.authorizesPages = self.authorizePages
         request.historyFolder = self.historyDir

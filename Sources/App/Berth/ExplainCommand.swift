@@ -49,9 +49,10 @@ struct ExplainCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let request = PlanRun.Request(
+        var request = PlanRun.Request(
             explain: self.subject, explainNamespace: self.namespace, style: Terminal.tableStyle(),
             atSeconds: self.atSeconds ?? Int64(Date().timeIntervalSince1970))
+        request.isTimeStated = self.atSeconds != nil
         let response = await self.source.respond(to: request) { transport, address, authorization in
             await RemoteExplanation.ask(
                 transport, self.subject, in: self.namespace, at: address, authorization: authorization)

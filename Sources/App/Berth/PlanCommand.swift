@@ -109,11 +109,12 @@ struct PlanCommand: AsyncParsableCommand {
 
     func run() async throws {
         let progress = ProgressLine(afterSeconds: 1)
-        let request = PlanRun.Request(
+        var request = PlanRun.Request(
             output: self.output, explain: self.explain, explainNamespace: self.explainNamespace ?? self.namespace,
             title: self.files.isEmpty ? nil : Self.title(of: self.files),
             demandNamespace: self.allNamespaces ? nil : self.namespace, isStrict: self.strict,
             style: Terminal.tableStyle(), atSeconds: self.atSeconds ?? Int64(Date().timeIntervalSince1970))
+        request.isTimeStated = self.atSeconds != nil
         let run = PlanRun(request: request, progress: { progress.show($0) })
         let live = LivePlan(run: run, kubeconfig: self.kubeconfig, context: self.context)
         if self.watch {

@@ -56,6 +56,7 @@ struct QueueCommand: AsyncParsableCommand {
         var request = PlanRun.Request(
             output: self.output == .json ? .json : .table, style: Terminal.tableStyle(),
             atSeconds: self.atSeconds ?? Int64(Date().timeIntervalSince1970))
+        request.isTimeStated = self.atSeconds != nil
         request.listQueue(in: namespace)
         let response = await self.source.respond(to: request) { transport, address, authorization in
             await RemoteExplanation.askForQueue(

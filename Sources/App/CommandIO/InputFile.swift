@@ -12,6 +12,8 @@ import Darwin
 package struct InputFile: Sendable {
     package let name: String
     package let bytes: [UInt8]
+
+    package init(name: String, bytes: [UInt8]) { (self.name, self.bytes) = (name, bytes) }
 }
 
 /// Why a path could not be read.

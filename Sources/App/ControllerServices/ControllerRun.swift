@@ -17,6 +17,8 @@ import Synchronization
 package struct ControllerRun {
     /// The options of `berth controller`, whose help describes them.
     package struct Request {
+        package var version: String = "unknown"
+        package var commit: String = "unknown"
         let configurationFile: String?
         let kubeconfig: String?
         let context: String?
@@ -61,6 +63,7 @@ package struct ControllerRun {
         var settings = try BerthConfiguration.read(at: self.request.configurationFile, report: Terminal.writeError)
         let access = try ClusterAccess.find(kubeconfig: self.request.kubeconfig, context: self.request.context)
         let journal = Journal { Terminal.writeLog($0) }
+        journal.log(.info, "starting", [("version", self.request.version), ("commit", self.request.commit)])
         let client = try access.client()
         let search = settings.findsPools ? PoolSearch(client, settings, journal) : nil
         settings.pools = await search?.news() ?? settings.pools
@@ -71,6 +74,7 @@ package struct ControllerRun {
         options.servesExtender = extender != nil
         options.onChanges = comparison?.keeper.take
         let controller = Controller(client, configuration: settings, options: options, journal: journal)
+        controller.metrics.set(.buildInfo, [self.request.version, self.request.commit], to: 1)
         let feed = extender.map {
             ExtenderFeed($0, from: controller, client: self.request.dryRun ? nil : client, journal)
         }
@@ -218,4 +222,9 @@ private struct PortsService: Service {
         // Keep running: the service group stops all services as soon as one of them returns.
         await Task.untilCancelled()
     }
+}
+
+extension Metrics.Family {
+    fileprivate static let buildInfo: Self = Self(
+        "berth_build_info", .gauge, labels: ["version", "commit"], "Always 1; the labels name the running build")
 }

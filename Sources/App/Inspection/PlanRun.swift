@@ -27,6 +27,8 @@ package struct PlanRun: Sendable {
         var style = TableStyle()
         /// The time for which to plan, in seconds since 1970. Deadlines and schedules depend on it.
         var atSeconds: Int64 = 0
+        /// Whether the user has named that time. Otherwise a snapshot is planned for its own.
+        package var isTimeStated: Bool = false
         /// Whether to print the queue in place of the plan, and of which namespace; nil for all.
         private(set) var listsQueue = false
         private(set) var queueNamespace: String?
@@ -84,8 +86,6 @@ package struct PlanRun: Sendable {
 
     func respond(to files: [InputFile], configuration: InputFile? = nil) -> CommandResponse {
         var findings: [Finding] = []
-        guard let settings = Self.settings(configuration, findings: &findings) else { return Self.refused(findings) }
-        var doubts = [InputDoubt.unusedSettings(findings)]
         var lost: [Finding] = []
         var objects: [ManifestObject] = []
         for file in files {
@@ -102,9 +102,20 @@ package struct PlanRun: Sendable {
                     Finding(.warning, origin: origin, found: "no object", expected: "nodes, pods, workloads"))
             }
         }
-        doubts.append(InputDoubt.unreadable(lost))
+        var (run, configuration) = (self, configuration)
+        if let saved = objects.compactMap(SavedSnapshot.init).last {
+            objects.removeAll { SavedSnapshot($0) != nil }
+            configuration =
+                configuration ?? InputFile(name: "the snapshot's settings", bytes: saved.configuration.bytes)
+            if !run.request.isTimeStated { run.request.atSeconds = saved.atSeconds }
+        }
+        var ofSettings: [Finding] = []
+        guard let settings = Self.settings(configuration, findings: &ofSettings) else {
+            return Self.refused(ofSettings)
+        }
+        var doubts = [InputDoubt.unusedSettings(ofSettings), InputDoubt.unreadable(lost)]
         doubts += ExportReview.doubts(objects, canBuyNodes: !settings.pools.isEmpty)
-        return self.respond(to: objects, findings, settings, doubts: doubts.compactMap(\.self))
+        return run.respond(to: objects, ofSettings + findings, settings, doubts: doubts.compactMap(\.self))
     }
 
     /// Plans a cluster that was already read.

@@ -89,7 +89,8 @@ extension ChaosWorld {
                 guard self.store.pod(cleanup.target.key, uid: cleanup.target.uid) != nil else { break }
                 self.store.update(cleanup.target.key) { $0.observed.deletionCost = .written(cost) }
             case .ungate: self.auditor.report("\(cleanup.target.key) was ungated, although Berth knows its selectors")
-            case .handOver: self.auditor.report("\(cleanup.target.key) was left to an autoscaler that Berth cannot know")
+            case .handOver:
+                self.auditor.report("\(cleanup.target.key) was left to an autoscaler that Berth cannot know")
             }
         }
         self.replicas[index].loop.finish(cleanup, atMillis: self.now + self.replicas[index].clockOffset)

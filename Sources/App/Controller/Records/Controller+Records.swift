@@ -37,12 +37,20 @@ extension Controller {
         let lease = self.options.leaseName
         switch call {
         case .faults:
-            return (object(FaultMemoryObject.name(lease: lease), FaultMemoryObject.label, .apply), "the memory of faults")
+            return (
+                object(FaultMemoryObject.name(lease: lease), FaultMemoryObject.label, .apply), "the memory of faults"
+            )
         case .holds:
-            return (object(HoldMemoryObject.name(lease: lease), nil, .apply), "the capacity that is reserved for successors")
+            return (
+                object(HoldMemoryObject.name(lease: lease), nil, .apply), "the capacity that is reserved for successors"
+            )
         case .market:
-            return (object(MarketMemoryObject.name, MarketMemoryObject.label, .replace), "what Berth learns about spot markets")
-        case .spending: return (object(MonthlySpending.name, MonthlySpending.label, .replaceAsRead), "the month's spending")
+            return (
+                object(MarketMemoryObject.name, MarketMemoryObject.label, .replace),
+                "what Berth learns about spot markets"
+            )
+        case .spending:
+            return (object(MonthlySpending.name, MonthlySpending.label, .replaceAsRead), "the month's spending")
         }
     }
 

@@ -28,7 +28,8 @@ struct RecordObject: Sendable {
     /// Nil if the object does not exist.
     func read(with client: KubernetesClient) async throws(KubernetesError) -> (value: JSONValue, version: String)? {
         guard self.access == .apply else {
-            let list = try await client.list(self.collection, ListSelection(fieldSelector: "metadata.name=\(self.name)"))
+            let list = try await client.list(
+                self.collection, ListSelection(fieldSelector: "metadata.name=\(self.name)"))
             return list.objects.first.map { ($0.value, $0.resourceVersion) }
         }
         do {
@@ -41,7 +42,8 @@ struct RecordObject: Sendable {
     }
 
     /// - Parameter known: The version that was last read; nil if there was no object.
-    func write(_ data: JSONTree, replacing known: String?, with client: KubernetesClient) async throws(KubernetesError) {
+    func write(_ data: JSONTree, replacing known: String?, with client: KubernetesClient) async throws(KubernetesError)
+    {
         var metadata: JSONTree = ["name": .string(self.name), "namespace": .string(self.namespace)]
         metadata["labels"] = self.label.map { .object([.init($0, "true")]) }
         var version = self.access == .replaceAsRead ? known : nil

@@ -11,6 +11,8 @@ struct Installation {
     let namespace: String
     let serviceAccount: String
     let configuration: BerthConfiguration
+    let configurationBytes: [UInt8]
+    let image: String?
     private let findings: [Finding]
     private let arguments: [String]
     private let readyCount: Int
@@ -40,6 +42,7 @@ struct Installation {
         self.serviceAccount = pod?["serviceAccountName"]?.string ?? "default"
         (self.configuration, self.findings) = (read.configuration, read.findings)
         let controller = pod?["containers"]?.elements.first { $0["args"]?.elements.first == "controller" }
+        (self.configurationBytes, self.image) = (bytes ?? [], controller?["image"]?.string)
         self.arguments = controller?["args"]?.elements.compactMap(\.string) ?? []
         self.readyCount = Int(clamping: deployment[path: ["status", "readyReplicas"]]?.integer ?? 0)
     }

@@ -17,7 +17,8 @@ struct Handovers {
     func pods(in plan: Plan, after purchases: PurchasePlan?) -> Set<PodKey> {
         guard !self.view.isBlind, !plan.pending.isEmpty, !self.isOutOfMoney(purchases) else { return [] }
         let unfit = Set(
-            (purchases?.unserved ?? []).filter { [.noOfferingFits, .needsNoAccelerator].contains($0.reason) }.map(\.pod))
+            (purchases?.unserved ?? []).filter { [.noOfferingFits, .needsNoAccelerator].contains($0.reason) }.map(\.pod)
+        )
         let candidates = plan.pending.compactMap { pending -> PodState? in
             guard pending.group == nil, pending.reason.isForLackOfNodes, let pod = self.view.pods[pending.pod],
                 pod.mechanism == .gate, self.view.templates.pools.isEmpty || unfit.contains(pending.pod),

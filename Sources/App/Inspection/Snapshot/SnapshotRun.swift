@@ -1,0 +1,77 @@
+import ClusterImport
+import ClusterReading
+package import CommandIO
+import KubernetesAPI
+import KubernetesClient
+
+/// Runs `berth snapshot`: prints what the controller decides from, as one file for `berth plan -f`.
+///
+/// It reads the API server, where the leader also stores its holds. So it need not find the leader, and works without one.
+package struct SnapshotRun {
+    private let namespace: String
+    private let configurationFile: String?
+    private let version: String
+    private let atSeconds: Int64
+
+    package init(namespace: String, configurationFile: String?, version: String, atSeconds: Int64) {
+        (self.namespace, self.configurationFile) = (namespace, configurationFile)
+        (self.version, self.atSeconds) = (version, atSeconds)
+    }
+
+    package func respond(kubeconfig: String?, context: String?) async -> CommandResponse {
+        do throws(KubernetesError) {
+            return try await self.respond(
+                from: try ClusterAccess.find(kubeconfig: kubeconfig, context: context).client())
+        } catch {
+            return .failed(.unavailable, ["error: the cluster cannot be read: \(error)"])
+        }
+    }
+
+    func respond(from client: KubernetesClient) async throws(KubernetesError) -> CommandResponse {
+        let file: InputFile?
+        do throws(InputError) {
+            file = try self.configurationFile.map { path throws(InputError) in try InputFile(readingFrom: path) }
+        } catch { return .failed(.badInput, ["error: \(error)"]) }
+        let installation = try await Installation(in: self.namespace, configuration: file, client)
+        let bytes = file?.bytes ?? installation?.configurationBytes ?? []
+        var findings: [Finding] = []
+        let written = InputFile(name: file?.name ?? "berth.yaml", bytes: bytes)
+        guard let settings = PlanRun.settings(written, findings: &findings) else { return PlanRun.refused(findings) }
+        let reader = ClusterReader(client)
+        let contents = try await reader.contents(readsClaims: settings.buysNodes) { _ in }
+        var objects = contents.objects + (await reader.records(for: settings))
+        if settings.findsPools { objects += await PoolSources(client).objects() }
+
+        var versions: JSONTree = ["command": .string(self.version)]
+        versions["controllerImage"] = (installation?.image).map(JSONTree.string)
+        let head = SavedSnapshot(atSeconds: self.atSeconds, configuration: Self.configuration(in: bytes))
+        let items = [head.object(versions: versions).text] + objects.map { Redaction.tree(of: $0).text }
+        let text = "{\"apiVersion\":\"v1\",\"kind\":\"List\",\"items\":[\n\(items.joined(separator: ",\n"))\n]}\n"
+
+        var response = CommandResponse(standardOutput: text, status: .success)
+        response.standardError = PlanRun.text(of: findings + contents.findings)
+        if file == nil, installation == nil {
+            response.standardError +=
+                "warning: the namespace \(self.namespace) has no Deployment berth, so the default settings are saved; "
+                + "use --namespace or --config\n"
+        }
+        let run = PlanRun(request: PlanRun.Request(output: .name, atSeconds: self.atSeconds))
+        let live = run.respond(to: objects, [], settings, listed: contents.listed)
+        if run.respond(to: [InputFile(name: "snapshot", bytes: Array(text.utf8))]).standardOutput != live.standardOutput
+        {
+            response.standardError +=
+                "warning: the plan of this file differs from that of the cluster; say so in your report\n"
+        }
+        return response
+    }
+
+    /// The settings without those for Prometheus, which name its address and user.
+    private static func configuration(in bytes: [UInt8]) -> JSONTree {
+        let contents = ManifestReader.read(
+            bytes, file: "berth.yaml", apiVersion: BerthConfiguration.apiVersion, kind: BerthConfiguration.kind)
+        var tree = contents.objects.first.map { JSONTree($0.value) } ?? [:]
+        (tree["apiVersion"], tree["kind"]) = (.string(BerthConfiguration.apiVersion), .string(BerthConfiguration.kind))
+        tree["prometheus"] = nil
+        return tree
+    }
+}

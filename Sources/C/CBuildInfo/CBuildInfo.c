@@ -1,0 +1,3 @@
+#include "CBuildInfo.h"
+
+const char *berth_commit(void) { return BERTH_COMMIT; }
