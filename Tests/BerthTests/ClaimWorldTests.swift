@@ -5,12 +5,11 @@ import Testing
 @testable import Inspection
 
 private let worlds = URL(filePath: #filePath).deletingLastPathComponent()
-    .appending(path: "../../../shared/fixtures/dra").standardized
+    .appending(path: "../Fixtures/dra").standardized
 
 /// Small clusters whose pods claim devices, compared with the decisions of a real kube-scheduler.
 @Suite(
-    "Claimed devices, compared with kube-scheduler",
-    .enabled(if: FileManager.default.fileExists(atPath: worlds.path), "needs ../shared/fixtures"))
+    "Claimed devices, compared with kube-scheduler")
 struct ClaimWorldTests {
     private static var names: [String] {
         let entries = (try? FileManager.default.contentsOfDirectory(atPath: worlds.path)) ?? []

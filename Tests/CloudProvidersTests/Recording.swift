@@ -16,8 +16,7 @@ struct Recording {
     }
 
     static let folder = URL(filePath: #filePath).deletingLastPathComponent()
-        .appending(path: "../../../shared/fixtures/buying").standardized
-    static var isThere: Bool { FileManager.default.fileExists(atPath: Self.folder.path) }
+        .appending(path: "../Fixtures/buying").standardized
 
     var events: [Event]
 

@@ -4,15 +4,13 @@ import KubernetesAPI
 import SchedulingModel
 import Testing
 
-/// Dumps of real API servers, in `examples` or in the folder `shared` next to the repository.
+/// Dumps of real API servers, in `examples` or in `Tests/Fixtures`.
 enum ClusterDump {
     static let folder = URL(filePath: #filePath).deletingLastPathComponent()
-        .appending(path: "../../../shared/fixtures/clusters").standardized
+        .appending(path: "../Fixtures/clusters").standardized
 
     private static let examples = URL(filePath: #filePath).deletingLastPathComponent()
         .appending(path: "../../examples").standardized
-
-    static var isPresent: Bool { FileManager.default.fileExists(atPath: self.folder.path) }
 
     static func objects(_ name: String) throws -> ManifestContents {
         let file = (name == "eks-p4d.json" ? self.examples : self.folder).appending(path: name)

@@ -23,7 +23,7 @@ struct ExampleDumpTests {
     }
 }
 
-@Suite("Dumps of real clusters", .enabled(if: ClusterDump.isPresent, "the folder of dumps is not here"))
+@Suite("Dumps of real clusters")
 struct ClusterDumpTests {
     @Test("small-dgx: 8 of 32 GPUs are free; finished pods hold none, terminating pods do")
     func smallDGX() throws {

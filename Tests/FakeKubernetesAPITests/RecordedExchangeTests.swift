@@ -3,7 +3,7 @@ import Testing
 
 private let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent("Recordings")
 
-/// The recordings in this repository, all of whose exchanges must match.
+/// Recordings, all of whose exchanges must match.
 @Suite("Recorded exchanges")
 struct RecordedExchangeTests {
     @Test(
@@ -18,12 +18,11 @@ struct RecordedExchangeTests {
 }
 
 private let others = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-    .appendingPathComponent("../../../shared/fixtures/kube-api").standardizedFileURL
+    .appendingPathComponent("../Fixtures/kube-api").standardizedFileURL
 
-/// A larger set of recordings, in a folder next to the repository.
+/// A larger set of recordings, of which most exchanges must match.
 @Suite(
-    "Further recorded exchanges",
-    .enabled(if: FileManager.default.fileExists(atPath: others.path), "no recordings beside the repository"))
+    "Further recorded exchanges")
 struct FurtherRecordedExchangeTests {
     /// The minimum percentage of matching exchanges for each file. Raise it when the fake server improves, and never
     /// lower it.

@@ -8,9 +8,8 @@ import Testing
 @testable import FakeKubernetesAPI
 
 private enum Recordings {
-    /// The last folder is outside the repository, and may be missing.
     private static let folders = [
-        "Scripts", "../FakeKubernetesAPITests/Recordings", "../../../shared/fixtures/kube-api",
+        "Scripts", "../FakeKubernetesAPITests/Recordings", "../Fixtures/kube-api",
     ]
     static let here = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
     /// Paths relative to `here`.

@@ -109,13 +109,12 @@ struct ClusterObjectTests {
         #expect(none.findings == ["value: found nothing, expected a whole number"])
     }
 
-    /// Dumps of real clusters, in the folder `shared` next to the repository.
+    /// Dumps of real clusters.
     private static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-        .appendingPathComponent("../../../shared/fixtures/clusters").standardizedFileURL
+        .appendingPathComponent("../Fixtures/clusters").standardizedFileURL
 
     @Test(
-        "dumps of real clusters are read without findings, and equally from JSON and YAML",
-        .enabled(if: FileManager.default.fileExists(atPath: folder.path), "needs ../shared/fixtures"))
+        "dumps of real clusters are read without findings, and equally from JSON and YAML")
     func realDumps() throws {
         func content(_ name: String) throws -> (nodes: Set<Node>, pods: Set<Pod>) {
             let data = try Data(contentsOf: Self.folder.appendingPathComponent(name))
@@ -131,6 +130,8 @@ struct ClusterObjectTests {
         #expect(json.pods.count == 26)
         #expect(json.nodes == yaml.nodes)
         #expect(json.pods == yaml.pods)
-        for name in ["eks-p4d.json", "mig.json", "nvl72.json", "shared-inference.json"] { _ = try content(name) }
+        for name in ["../../../examples/eks-p4d.json", "mig.json", "nvl72.json", "shared-inference.json"] {
+            _ = try content(name)
+        }
     }
 }

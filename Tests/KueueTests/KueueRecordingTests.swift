@@ -8,12 +8,12 @@ import Testing
 
 @testable import Controller
 
-private let folder = KueueWorld.root.appending(path: "../shared/fixtures/kueue").standardized
+private let folder = KueueWorld.root.appending(path: "Tests/Fixtures/kueue").standardized
 private let recordings = ((try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? [])
     .filter { $0.hasSuffix(".jsonl") }.sorted()
 
 /// Repeats what Kueue 0.19 did. Berth answers the requests, in place of the script that made the recordings.
-@Suite("Recorded Kueue", .serialized, .enabled(if: !recordings.isEmpty, "needs ../shared/fixtures"))
+@Suite("Recorded Kueue", .serialized)
 struct KueueRecordingTests {
     @Test("each request is answered in time for its pods, and nothing stays reserved", arguments: recordings)
     func replay(file: String) async throws {

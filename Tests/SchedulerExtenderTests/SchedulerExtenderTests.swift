@@ -316,12 +316,10 @@ struct SchedulerExtenderTests {
     }
 
     private static let recordings = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-        .appendingPathComponent("../../../shared/fixtures/extender").standardizedFileURL
+        .appendingPathComponent("../Fixtures/extender").standardizedFileURL
 
     @Test(
-        "every recorded request is answered, with each node in one of the lists",
-        .enabled(
-            if: FileManager.default.fileExists(atPath: Self.recordings.path), "no recordings beside the repository"))
+        "every recorded request is answered, with each node in one of the lists")
     func recorded() throws {
         let extender = try Self.extender(self.nodes, [])
         let files = try FileManager.default.contentsOfDirectory(atPath: Self.recordings.path).filter {

@@ -53,8 +53,7 @@ struct ProvisioningRequestTests {
     }
 
     @Test(
-        "if capacity ends halfway, the two new nodes are returned for removal",
-        .enabled(if: Recording.isThere))
+        "if capacity ends halfway, the two new nodes are returned for removal")
     func outOfStock() async throws {
         let world = RecordedWorld()
         let provider = await world.provider(of: self.pool())
@@ -70,7 +69,7 @@ struct ProvisioningRequestTests {
         #expect(try await self.annotations(of: "c-pjn2h", in: world)["berth.dev/owns-disruption"] == nil)
     }
 
-    @Test("a group that is too small orders nothing, and the request is deleted", .enabled(if: Recording.isThere))
+    @Test("a group that is too small orders nothing, and the request is deleted")
     func tooLarge() async throws {
         let world = RecordedWorld()
         let provider = await world.provider(of: self.pool())

@@ -7,7 +7,7 @@ import Testing
 
 /// Replays recorded reactions of Karpenter to NodeClaims. No outcome may leave an unknown claim or part of a gang
 /// behind.
-@Suite("Recorded Karpenter", .enabled(if: Recording.isThere, "needs ../shared/fixtures"))
+@Suite("Recorded Karpenter")
 struct NodeClaimRecordingTests {
     private static let offering = OfferingKey(
         instanceType: "c-4x-amd64-linux", zone: "test-zone-b", capacityType: .onDemand)
