@@ -12,4 +12,4 @@ for program in etcd kube-apiserver kube-controller-manager kube-scheduler kubect
 done
 bin=$1
 shift
-exec timeout 1200 python3 e2e/control_plane.py "$bin" "$(command -v kubectl)" "$@"
+exec timeout 1800 python3 e2e/control_plane.py "$bin" "$(command -v kubectl)" "$@"

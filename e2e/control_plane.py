@@ -15,15 +15,15 @@ import time
 import kueue_story
 from deployed_controller import NAMESPACE
 from gang_story import GATE, JOBS, PODS
-from leader_first_plays import LeaderFirstPlays
 from real_plane import RealPlane
+from sharing_plays import SharingPlays
 from simulated_kubelets import MERGE, node
 
 # A lost member is replaced by its Job after 10 seconds.
 REPLACING_SECONDS = 40
 
 
-class Plays(LeaderFirstPlays):
+class Plays(SharingPlays):
     def storm(self, name, disturb=lambda: None, gangs=10, **options):
         """Gangs for more nodes than there are, in bursts of ordinary pods."""
         jobs = []
@@ -260,7 +260,7 @@ class Plays(LeaderFirstPlays):
 
 PLAYS = ["bursts", "backlog", "kills", "pauses", "own_bindings", "preemption", "budget", "lost_node",
            "bare_pods", "quota", "admission", "broken_kind", "server", "dead_kubelet", "reported_faults", "kueue",
-           "health_guide", "stream", "exclusive_jobset", "ready_leader", "extender"]
+           "health_guide", "stream", "exclusive_jobset", "ready_leader", "clique_move", "team_guide", "extender"]
 
 
 def main():
