@@ -5,12 +5,13 @@ struct GuaranteeTests {
     private static let nodes = ["n1", "n2"].map { SmallPlan.node($0) }
 
     private static func pod(
-        _ name: String, in team: String, on node: String? = nil, consent: String = "false"
+        _ name: String, in team: String, on node: String? = nil, consent: String = "false", priority: Int = 0
     ) -> String {
         SmallPlan.object(
             "v1/Pod", name, isExported: node != nil,
             metadata: "namespace: \(team), annotations: {berth.dev/may-be-stopped: '\(consent)'}",
-            "schedulerName: berth, \(node.map { "nodeName: \($0)," } ?? "") \(SmallPlan.containers(gpus: 8))")
+            "schedulerName: berth, priority: \(priority), \(node.map { "nodeName: \($0)," } ?? "") \(SmallPlan.containers(gpus: 8))"
+        )
     }
 
     private static func plan(_ objects: [String], _ queue: String = "guarantees: {a: 8, b: 8}") -> SmallPlan {
@@ -31,6 +32,48 @@ struct GuaranteeTests {
             Self.pod("new", in: "b"),
         ]).table
         #expect(table.contains("a holds 16 of 8, 8 borrowed") && table.contains("evicts a/more"))
+    }
+
+    @Test("nothing is preempted for work that may not borrow")
+    func noVainPreemption() {
+        let running = [1, 2, 3].map { Self.pod("r\($0)", in: "a", on: "n\($0)", consent: "true") }
+        let urgent = [1, 2, 3].map { Self.pod("u\($0)", in: "c", priority: 100) }
+        let table = Self.plan([SmallPlan.node("n3")] + running + urgent).table
+        #expect(table.ranges(of: "evicts a/").count == 1)
+    }
+
+    @Test("a borrower gives way before a lower priority within its guarantee")
+    func borrowersFirst() {
+        let running = [1, 2].map { Self.pod("b\($0)", in: "b", on: "n\($0)", consent: "true") }
+        let others = [SmallPlan.node("n3"), Self.pod("low", in: "c", on: "n3", priority: -1), Self.pod("new", in: "a")]
+        #expect(Self.plan(running + others, "guarantees: {a: 8, b: 8, c: 8}").table.contains("evicts b/"))
+    }
+
+    @Test("consent does not let a pod under a disruption budget borrow")
+    func budget() {
+        let budget = SmallPlan.object(
+            "policy/v1/PodDisruptionBudget", "all", metadata: "namespace: a", "maxUnavailable: 0, selector: {}")
+        let pods = [Self.pod("own", in: "a", on: "n1"), Self.pod("more", in: "a", consent: "true")]
+        #expect(Self.plan(pods + [budget]).table.contains("out of their PodDisruptionBudget"))
+    }
+
+    @Test("a Job borrows for no more pods than it has retries", arguments: [1, 2])
+    func retries(limit: Int) {
+        let job = SmallPlan.object(
+            "batch/v1/Job", "j", metadata: "namespace: a",
+            "parallelism: 2, completions: 9, backoffLimit: \(limit), template: {spec: {restartPolicy: Never, "
+                + "\(SmallPlan.containers(gpus: 8))}}")
+        #expect(Self.plan([job]).table.contains("AboveGuarantee") == (limit == 1))
+    }
+
+    @Test("beside a pool, a node is bought for a bare pod of a team without a guarantee")
+    func pools() {
+        let plan = SmallPlan(
+            Self.nodes + [1, 2].map { Self.pod("r\($0)", in: "a", on: "n\($0)") } + [Self.pod("new", in: "c")],
+            configuration:
+                "{queue: {guarantees: {a: 16}}, pools: [{name: p, instanceTypes: [p4d.24xlarge], zones: [us-east-1a]}]}",
+            atSeconds: 1000)
+        #expect(plan.table.contains("To buy"))
     }
 
     @Test(

@@ -53,7 +53,7 @@ extension PlanReport {
         let (sum, total) = (
             self.plan.shares.reduce(0) { $0 + $1.guaranteed } / 1000, self.plan.summary.acceleratorsAllocatable
         )
-        if sum > total {
+        if sum > total, self.purchases == nil {
             self.warnings.append(
                 PlanWarning(
                     code: "GuaranteesExceedCluster",

@@ -5,7 +5,8 @@ enum Redaction {
     private static let removedFields: Set<String> = [
         "command", "args", "entrypoint", "envFrom", "envs", "lifecycle", "livenessProbe", "readinessProbe",
         "startupProbe", "imagePullSecrets", "userData", "rayStartParams", "runtimeEnvYAML", "serveConfigV2",
-        "volumeAttributes", "mountOptions", "flexVolume", "gitRepo", "storageUri", "managedFields",
+        "volumeAttributes", "mountOptions", "flexVolume", "gitRepo", "storageUri", "uri", "gcsFaultToleranceOptions",
+        "managedFields",
     ]
     /// Maps whose keys users choose, and which decisions read.
     private static let labelFields: Set<String> = [
@@ -28,6 +29,7 @@ enum Redaction {
         var tree = Self.redacted(JSONTree(object.value))
         (tree["apiVersion"], tree["kind"]) = (.string(object.apiVersion), .string(object.kind))
         tree[path: ["metadata", "resourceVersion"]] = .string(object.resourceVersion)
+        if object.kind == "StorageClass" { tree["parameters"] = nil }
         return tree
     }
 

@@ -6,6 +6,8 @@ struct OwnerShares: Sendable {
     private(set) var thousandthsByOwner: [String: Int] = [:]
     /// The part that Berth cannot take back. Only counted if there are guarantees.
     private(set) var firmThousandthsByOwner: [String: Int] = [:]
+    /// The placed pods of the Jobs with limited retries. Only counted if there are guarantees.
+    private(set) var podCountByJob: [ControllerKey: Int] = [:]
     /// The number of each owner's pods that wait for devices.
     private(set) var waitingCountByOwner: [String: Int] = [:]
     private var small = SmallShares()
@@ -31,6 +33,15 @@ struct OwnerShares: Sendable {
             sign * pod.deviceThousandths, to: self.policy.owner(of: pod),
             isFirm: !self.policy.guarantees.isEmpty && !pod.yieldsToGuarantees)
         self.small.count(pod, sign: sign)
+        if !self.policy.guarantees.isEmpty, pod.evictionsLeftInJob != nil {
+            self.podCountByJob.add(sign, to: pod.controller)
+        }
+    }
+
+    /// Notes that Berth cannot take back the devices of a counted pod, although the pod itself would allow that.
+    mutating func countAsFirm(_ pod: PodState) {
+        guard pod.yieldsToGuarantees, !pod.isTerminating else { return }
+        self.firmThousandthsByOwner.add(pod.deviceThousandths, to: self.policy.owner(of: pod))
     }
 
     mutating func add(_ thousandths: Int, to owner: String, isFirm: Bool = false) {
@@ -115,8 +126,15 @@ struct OwnerShares: Sendable {
     }
 }
 
-extension [String: Int] {
-    fileprivate mutating func add(_ amount: Int, to key: String) {
+extension PodState {
+    /// How many pods of its Job may be evicted before the Job fails. Nil: any number.
+    var evictionsLeftInJob: Int? {
+        self.jobRetries.flatMap { $0.index == nil ? $0.evictionsLeft : $0.evictionsLeftInJob }
+    }
+}
+
+extension Dictionary where Value == Int {
+    fileprivate mutating func add(_ amount: Int, to key: Key) {
         let sum = self[key, default: 0] + amount
         self[key] = sum == 0 ? nil : sum
     }

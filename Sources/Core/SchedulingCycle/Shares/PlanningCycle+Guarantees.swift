@@ -29,24 +29,25 @@ extension PlanningCycle {
         let incomplete = self.placeOverdue(resuming).refused
         self.guarantees.served.formUnion(Set(resuming.map(\.subject)).subtracting(incomplete.map(\.subject)))
         let reserved = Set(own.flatMap(self.reservedNodes))
-        let unreserved = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
+        let unreserved = reserved.isEmpty ? nil : NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
         var shares = self.sharesAfterPreemption()
         // Those that have victims already keep their place.
         for stage in [own.filter(\.isNominated), own.filter { !$0.isNominated }] {
             let before = shares
             before.offer(stage.filter { !isResuming($0) }) { unit in
+                let (placedCount, holdCount) = (self.placedPods.count, self.holds.all.count)
                 guard shares.guarantees(self.leastThousandths(of: unit), to: unit.ticket.owner),
-                    self.serve(guaranteed: unit, first: reserved.isEmpty || unit.isNominated ? nil : unreserved, shares)
+                    self.serve(guaranteed: unit, first: unit.isNominated ? nil : unreserved, shares)
                 else { return false }
                 self.guarantees.served.insert(unit.subject)
-                shares = self.sharesAfterPreemption()
+                for pod in self.placedPods.dropFirst(placedCount) {
+                    shares.count(placed: self.snapshot.pods[pod], sign: 1)
+                }
+                if self.holds.all.count != holdCount { shares = self.sharesAfterPreemption() }
                 return true
             }
         }
-        self.refuseLoans(
-            to: own.filter {
-                !$0.isBegun && !self.guarantees.served.contains($0.subject) && !self.mayBorrowGuarantee($0)
-            }, shares)
+        self.refuseLoans(to: own.filter { !$0.isBegun && !self.guarantees.served.contains($0.subject) }, shares)
         return units.filter {
             !self.guarantees.served.contains($0.subject) && self.guarantees.refused[$0.subject] == nil
         }[...]
@@ -56,25 +57,32 @@ extension PlanningCycle {
     private mutating func serve(guaranteed unit: DemandUnit, first nodes: NodeBitset?, _ shares: OwnerShares) -> Bool {
         if let nodes, self.placeWhole(unit, on: nodes) { return true }
         if self.placeAlone(unit) || unit.pods.contains(where: { self.state.node(of: $0) != nil }) { return true }
-        return self.preempting([unit]).isEmpty || self.reclaim(for: unit, from: ExcessLedger(shares))
+        // Lower priorities may be within their own guarantees, so borrowers go first.
+        return self.reclaim(for: unit, from: ExcessLedger(shares)) || self.preempting([unit]).isEmpty
     }
 
     /// Evicts the cheapest borrowers whose capacity lets the unit start.
     private mutating func reclaim(for unit: DemandUnit, from excess: ExcessLedger) -> Bool {
-        guard let time = self.rules.reclaimSeconds(of: unit.ticket),
-            time <= self.rules.now || self.configuration.explains, !excess.isEmpty,
+        guard !excess.isEmpty, let time = self.rules.reclaimSeconds(of: unit.ticket),
+            time <= self.rules.now || self.configuration.explains || self.mayPreemptNow(unit),
             self.preemption.steps.allowance(for: unit.subject) > 0,
             !self.isAlreadySatisfied(unit), case let key = WorkloadKey(unit, &self.state),
             key.map(self.guarantees.hopeless.contains) != true
         else { return false }
-        var rule = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
+        let plain = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
+        var rule = plain
         rule.excess = excess
         let fits = self.reservations.looking(at: &self.state) { PreemptionSearch.fits(unit.subject, on: &$0) }
         guard let victims = fits ? [] : self.victims(self.search(for: unit.subject, under: rule)) else {
             if let key { self.guarantees.hopeless.insert(key) }
             return false
         }
-        guard time <= self.rules.now else {
+        // Waiting saves no eviction if the unit would preempt meanwhile.
+        guard
+            time <= self.rules.now
+                || !fits && self.mayPreemptNow(unit)
+                    && self.victims(self.search(for: unit.subject, under: plain)) != nil
+        else {
             self.guarantees.reclaimSeconds[unit.subject] = time
             return false
         }
@@ -82,29 +90,37 @@ extension PlanningCycle {
         return true
     }
 
-    /// Keeps these units, which Berth could not stop, off the guarantees of others.
+    private mutating func mayPreemptNow(_ unit: DemandUnit) -> Bool {
+        self.configuration.preempts && unit.ticket.mayPreempt
+            && self.preemption.lowestPriority.map { Int($0) < Int(unit.priority) } == true
+    }
+
+    /// Keeps the units that Berth could not stop off the guarantees of others.
     private mutating func refuseLoans(to units: [DemandUnit], _ before: OwnerShares) {
-        guard !units.isEmpty else { return }
-        let total = 1000 * self.state.deviceCounts().all
+        var jobPodCounts = before.podCountByJob
+        var obstacles: [DemandUnit.Subject: Protection] = [:]
+        for unit in units {
+            obstacles[unit.subject] = self.obstacleToRecall(of: unit, jobPodCounts)
+            for pod in unit.pods { jobPodCounts[self.snapshot.pods[pod].controller, default: 0] += 1 }
+        }
+        guard !obstacles.isEmpty else { return }
+        let total = 1000 * max(self.state.deviceCounts().all, self.configuration.buyableDeviceCount)
         var (shares, refusals) = (before, RefusedWorkloads())
-        before.offer(units) { unit in
+        if !self.snapshot.budgets.isEmpty, shares.unguaranteed(of: total) > 0 {
+            for pod in self.snapshot.pods where pod.node != nil && pod.usesDevices && self.hasBudget(pod) {
+                shares.countAsFirm(pod)
+            }
+        }
+        before.offer(units.filter { obstacles[$0.subject] != nil }) { unit in
             let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
             guard shares.spares(size, for: owner, of: total) else {
                 let most = shares.guarantee(of: owner) + shares.unguaranteed(of: total)
-                self.guarantees.refused[unit.subject] = size > most ? .exceedsShare : .awaitsOwnShare
-                let detail =
-                    "Berth may not stop this work, so it borrows no other team's guarantee; "
-                    + (size > most
-                        ? "it needs \((size + 999) / 1000) GPUs, and can never fit in the \(most / 1000) that \(owner) may use"
-                        : "it waits for the share of \(owner)")
-                    + "; to borrow, annotate its pods with \(StopCost.consentKey): \"true\""
-                self.explainer.note(
-                    unit.pods, Diagnosis.Explanation(reason: .aboveGuarantee, evidence: Evidence(detail: detail)))
+                self.refuseLoan(to: unit, hasBudget: obstacles[unit.subject] == .budget, mostThousandths: most)
                 return false
             }
-            // A workload that does not fit must not keep the others waiting.
+            // A workload that can get no room must not keep the others waiting.
             guard
-                unit.isNominated
+                unit.isNominated || self.rules.goesFirst(unit.ticket) || self.mayPreemptNow(unit)
                     || refusals.attempt(unit, in: &self.state, { PreemptionSearch.fits(unit.subject, on: &$0) })
             else { return false }
             shares.add(size, to: owner, isFirm: true)
@@ -112,17 +128,43 @@ extension PlanningCycle {
         }
     }
 
-    private func mayBorrowGuarantee(_ unit: DemandUnit) -> Bool {
-        let pods = unit.pods.map { self.snapshot.pods[$0] }
-        return pods.allSatisfy { pod in
-            pod.yieldsToGuarantees && (pod.stopCost.hasConsent || !self.snapshot.budgets.contains { $0.covers(pod) })
-        }
+    /// - Parameter most: What its owner may hold for good.
+    private mutating func refuseLoan(to unit: DemandUnit, hasBudget: Bool, mostThousandths most: Int) {
+        let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
+        self.guarantees.refused[unit.subject] = size > most ? .exceedsShare : .awaitsOwnShare
+        let wait =
+            size > most
+            ? "it needs \((size + 999) / 1000) GPUs, and can never fit in the \(most / 1000) that \(owner) may use"
+            : "it waits for the share of \(owner)"
+        let remedy =
+            hasBudget
+            ? "take its pods out of their PodDisruptionBudget"
+            : "annotate its pods with \(StopCost.consentKey): \"true\""
+        let detail =
+            "Berth may not stop this work, so it borrows no other team's guarantee; \(wait); to borrow, \(remedy)"
+        self.explainer.note(
+            unit.pods, Diagnosis.Explanation(reason: .aboveGuarantee, evidence: Evidence(detail: detail)))
     }
+
+    /// Why Berth could not take a borrowed guarantee back from the unit; nil if it could.
+    ///
+    /// - Parameter jobPodCounts: The other pods of each Job, which share its retries.
+    private func obstacleToRecall(of unit: DemandUnit, _ jobPodCounts: [ControllerKey: Int]) -> Protection? {
+        let pods = unit.pods.map { self.snapshot.pods[$0] }
+        if pods.contains(where: self.hasBudget) { return .budget }
+        guard pods.allSatisfy(\.yieldsToGuarantees) else { return .endsWork }
+        let lacksRetries = pods.contains { pod in
+            !pod.stopCost.hasConsent && pod.evictionsLeftInJob ?? .max <= jobPodCounts[pod.controller, default: 0]
+        }
+        return lacksRetries ? .retries : nil
+    }
+
+    private func hasBudget(_ pod: PodState) -> Bool { self.snapshot.budgets.contains { $0.covers(pod) } }
 
     /// An elastic gang is due its minimum, and borrows for the rest if it may.
     private func leastThousandths(of unit: DemandUnit) -> Int {
         guard case .group(let top) = unit.subject, case let minimum = self.state.groups.podMinimum(of: top),
-            minimum < unit.pods.count, self.mayBorrowGuarantee(unit)
+            minimum < unit.pods.count, self.obstacleToRecall(of: unit, [:]) == nil
         else { return unit.ticket.thousandths }
         return unit.pods.map { self.snapshot.pods[$0].deviceThousandths }.sorted().suffix(minimum).reduce(0, +)
     }
