@@ -32,6 +32,7 @@ build-tests: setup ## build the executables and the tests, and run nothing
 	$(SWIFT) build $(DEBUG_FLAGS) --build-tests
 
 test: setup ## build and pass the tests (ONLY=ControlLoopTests builds just these modules; FILTER=name selects tests)
+	$(if $(ONLY)$(FILTER),,$(SWIFT) build $(DEBUG_FLAGS) --build-tests && Tests/FieldCases/run .build/debug/berth)
 	$(if $(ONLY),BERTH_TARGETS='$(ONLY)') $(SWIFT) test $(DEBUG_FLAGS) $(if $(FILTER),--filter '$(FILTER)')
 
 test-core: ## the tests of the pure modules, which build no foreign module

@@ -1,0 +1,6 @@
+def check(run):
+    answer = run('-f', 'cluster.yaml', '-f', 'new.yaml', '--at', '2026-12-20T12:00:00Z')
+    assert answer.plan, f'no plan: {answer.err}'
+    assert sorted(answer.placed.values()) == ['gpu-2'], (
+        f'the pod goes where no NUMA node has 4 free GPUs: {answer.placed}'
+    )

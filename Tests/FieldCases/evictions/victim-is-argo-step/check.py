@@ -1,0 +1,6 @@
+def check(run):
+    plan = run('-f', 'cluster.yaml', '--at', '2026-12-01T12:00:00Z').plan
+    victims = [
+        pod for entry in plan['preemptions'] for disruption in entry['disruptions'] for pod in disruption['pods']
+    ]
+    assert victims == ['ml/web-0'], f'the replica is replaced without harm; the victims are {victims}'
