@@ -8,7 +8,7 @@ struct GuaranteeTests {
         _ name: String, in team: String, on node: String? = nil, consent: String = "false", priority: Int = 0
     ) -> String {
         SmallPlan.object(
-            "v1/Pod", name, isExported: node != nil,
+            "v1/Pod", name, isExported: node != nil || priority != 0,
             metadata: "namespace: \(team), annotations: {berth.dev/may-be-stopped: '\(consent)'}",
             "schedulerName: berth, priority: \(priority), \(node.map { "nodeName: \($0)," } ?? "") \(SmallPlan.containers(gpus: 8))"
         )
