@@ -200,7 +200,7 @@ let package = Package(
             "TraceRuns", on: .app,
             imports: [
                 "BerthSettings", "CapacityPlanner", "ClusterImport", "CommandIO", "ControlLoop", "KubernetesAPI",
-                "LoopImport", "PlanReport", "Primitives", "SchedulingModel", "TraceReplay",
+                "LoopImport", "PlanReport", "Primitives", "SchedulingCycle", "SchedulingModel", "TraceReplay",
             ]),
         module(
             "Comparing", on: .app,
