@@ -69,7 +69,7 @@ struct QueueRunTests {
         }
         let document = try JSONSerialization.jsonObject(with: Data(response.standardOutput.utf8)) as? [String: Any]
         let queue = try #require(document?["queue"] as? [[String: Any]])
-        #expect(queue.map { $0["position"] as? Int } == [2])
+        try #require(queue.map { $0["position"] as? Int } == [2])
         #expect(queue[0]["ahead"] as? [String] == ["a/large"] && queue[0]["waitedSeconds"] as? Int == 1800)
     }
 

@@ -49,6 +49,12 @@ extension PlanningCycle {
             shares.waitingCountByOwner.count > 1
         else { return order }
         order.limitBacklogs(by: shares, of: 1000 * self.state.deviceCounts().all)
+        // The oldest workload keeps reserved nodes, so it must be able to reserve some. It takes no free ones that way.
+        if let oldest = order.surplus.first, !order.surplus.contains(where: \.isNominated),
+            !PreemptionSearch.fits(oldest.subject, on: &self.state)
+        {
+            order.advanceOldest()
+        }
         return order
     }
 

@@ -65,6 +65,13 @@ struct QueueOrder {
         self.others.removeAll { owed.contains($0.subject) }
     }
 
+    /// Lets the first of `surplus` go ahead of the owed work.
+    mutating func advanceOldest() {
+        self.overdue.append(self.surplus.removeFirst())
+        guard self.surplus.isEmpty else { return }
+        self.others = (exchange(&self.owed, with: []) + self.others).sorted { $0.precedes($1) }
+    }
+
     /// All workloads in the order in which they start if each one fits.
     ///
     /// - Parameter shares: Nil if the others take no turns.
