@@ -52,6 +52,10 @@ struct JobListFormatTests {
         ; UnixStartTime: 1000000050
         8\t10\t0\t90.0\t-1\t-1\t-1\t1\t-1\t-1\t1\t4\t2\t-1\t-1\t-1\t-1\t-1
         """,
+        "Standard Workload Format with further columns": """
+        7 0 5 93784 16 -1 -1 16 -1 -1 1 3 1 -1 -1 -1 -1 -1 8 a100
+        8 60 0 90 1 -1 -1 1 -1 -1 1 4 2 -1 -1 -1 -1 -1 0.5
+        """,
         "Helios": """
         job_id,user,vc,gpu_num,cpu_num,node_num,state,submit_time,start_time,end_time,duration,queue
         7,3,1,16,64,2,COMPLETED,2020-06-09 18:41:01,2020-06-09 18:41:01,2020-06-10 20:44:05,93784,0
@@ -82,6 +86,12 @@ struct JobListFormatTests {
         #expect(try JobList(file: "f", text: Self.forms[name] ?? "").jobs == Self.jobs)
     }
 
+    @Test("whole seconds in submit_s are not taken for day numbers")
+    func seconds() throws {
+        let list = try JobList(file: "f", text: "submit_s,duration_s,gpus\n46000,1.5,1\n46060,2.5,1")
+        #expect(list.jobs.map(\.submitSeconds) == [46_000, 46_060])
+    }
+
     @Test(
         "a list that cannot be read with certainty is refused with the cause",
         arguments: [
@@ -98,6 +108,18 @@ struct JobListFormatTests {
             ("submit,start,end,gpus\n0,9,5,1", "line 2, end: found '5', expected a time after"),
             ("submit,duration,gpus\n0,5,1\nsacct: error\n0,5,1", "line 3: found 1 fields"),
             ("; Version: 2\n1 0 5 9 1 -1 -1 1 -1 -1 1 3 1 -1 -1 -1 -1 -1\n2 0 5 9", "line 3: found 4 fields"),
+            ("; Version: 2\n1 0 5 9 1 -1 -1 1 -1 -1 1 3 1 -1 -1 -1 -1", "line 2: found 17 fields"),
+            ("; Version: 2\n1 0 5 x 1 -1 -1 1 -1 -1 1 3 1 -1 -1 -1 -1 -1", "'x' in field 4"),
+            ("; Version: 2\n", "only comments"), ("submit,duration,gpus\n", "only a header"),
+            (
+                "\(String(repeating: "x,", count: 19))x\n\(String(repeating: "1,", count: 19))1",
+                "expected a header"
+            ),
+            ("submit,duration,gpus,job\n0,5,1,\"a\n1,5,1,b", "line 2: found a quote"),
+            ("submit,duration,gpus\n46082.375,3600,1\n46083.5,60,1", "day number"),
+            ("submit,duration,gpus\n2026-03-01,3600,1\n46083,60,1", "line 3, submit: found '46083'"),
+            ("submit;start;end;gpus\n2026-03-01;46082,5;46082,75;1", "day number"),
+            ("submit,duration,gpus\n2026-03-01,0.041667,1\n2026-03-02,1.5,1", "number of days"),
         ])
     func errors(text: String, message: String) {
         let error = #expect(throws: TraceError.self) { try JobList(file: "f", text: text) }

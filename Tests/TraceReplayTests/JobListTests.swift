@@ -38,7 +38,7 @@ struct JobListTests {
             ("submit_s,duration_s,gpus\n0,\"1,200\",1", "f, line 2, duration_s: found '1,200'"),
             ("submit_s,duration_s,gpus\n0,1,0.5", "f, line 2, gpus: found '0.5'"),
             ("submit_s,duration_s,gpus\n0,1", "f, line 2: found 2 fields"),
-            ("submit_s,duration_s,gpus\n", "f, line 1: found 0 jobs"),
+            ("submit_s,duration_s,gpus\n", "f, line 1: found only a header"),
         ])
     func errors(text: String, message: String) {
         let error = #expect(throws: TraceError.self) { try JobList(file: "f", text: text) }

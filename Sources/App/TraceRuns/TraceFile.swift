@@ -12,6 +12,10 @@ enum TraceFile {
     static func text(at path: String) throws(InputError) -> String {
         let bytes = try InputFile.bytes(readingFrom: path)
         let plain = GzipReader.isGzip(bytes) ? try GzipReader.unpack(bytes, file: path, limit: Self.largestSize) : bytes
+        // Newer spreadsheets are zip archives, and older ones compound files.
+        if plain.starts(with: [0x50, 0x4B, 3, 4]) || plain.starts(with: [0xD0, 0xCF, 0x11, 0xE0]) {
+            throw InputError(path: path, found: "a spreadsheet or a zip archive", expected: "text; export it as CSV")
+        }
         guard let text = String(validating: TextEncoding.utf8(plain), as: UTF8.self) else {
             throw InputError(path: path, found: "bytes that are not UTF-8", expected: "text")
         }

@@ -63,6 +63,7 @@ package struct JobList: Sendable {
         var (positions, hasDates) = ([Job: Int](), false)
         for table in tables {
             var rows = try JobRows(table)
+            if !self.countsProcessors { try rows.refuseDays() }
             for row in 0..<table.rowCount {
                 switch try rows.read(row) {
                 case .job(let job): self.add(job, hasID: rows.columns.hasIDs, positions: &positions)
@@ -73,7 +74,10 @@ package struct JobList: Sendable {
             }
             hasDates = hasDates || rows.hasDates
         }
-        guard tables.contains(where: { $0.rowCount > 0 }), self.jobs.count <= Self.jobLimit else {
+        guard tables.contains(where: { $0.rowCount > 0 }) else {
+            throw TraceError(file: file, line: 1, field: nil, found: "only a header", expected: "a row for each job")
+        }
+        guard self.jobs.count <= Self.jobLimit else {
             throw TraceError(
                 file: file, line: 1, field: nil, found: "\(self.jobs.count) jobs", expected: "1 to \(Self.jobLimit)")
         }

@@ -92,6 +92,43 @@ struct JobRows {
 
     // MARK: Times
 
+    /// A spreadsheet's numbers for the years 2000 to 2050: days since 1900, or since 1904.
+    private static let dayNumbers: ClosedRange<Double> = 35_000...55_000
+
+    /// Refuses times that a spreadsheet has written as days. They would pass for seconds, and put a month into half a
+    /// minute. Real seconds can look the same, so they are not converted.
+    func refuseDays() throws(TraceError) {
+        let times = [self.columns.hasIntervals ? nil : self.columns.submit, self.columns.start, self.columns.end]
+        for case let column? in times.prefix(self.columns.duration == nil ? 3 : 1) {
+            guard case let numbers = self.numbers(in: column), let first = numbers.first,
+                numbers.allSatisfy({ Self.dayNumbers.contains($0.value) }),
+                !column.hasSuffix("_s") || numbers.contains(where: \.hasFraction)
+            else { continue }
+            throw self.error(
+                in: column, first.row,
+                expected: "a date such as 2026-03-04T10:00:00, or whole seconds in submit_s and duration_s; "
+                    + "this looks like a spreadsheet's day number")
+        }
+        guard let column = self.columns.duration, case let numbers = self.numbers(in: column),
+            case let fractions = numbers.filter(\.hasFraction), fractions.count * 2 > self.table.rowCount,
+            numbers.allSatisfy({ $0.value < (column.hasSuffix("_s") ? 1 : 60) })
+        else { return }
+        throw self.error(
+            in: column, fractions[0].row,
+            expected: "[D-]HH:MM:SS, or seconds in duration_s; this looks like a spreadsheet's number of days")
+    }
+
+    /// The column's cells that are plain numbers from 0.
+    private func numbers(in column: String) -> [(row: Int, value: Double, hasFraction: Bool)] {
+        (0..<self.table.rowCount).compactMap { row in
+            let text = self.text(column, row)
+            guard let value = Double(text.utf8.contains(UInt8(ascii: ",")) ? text.replacing(",", with: ".") : text),
+                value >= 0
+            else { return nil }
+            return (row, value, value != value.rounded())
+        }
+    }
+
     /// False if the table has no such column.
     private func lacksTime(_ column: String?, _ row: Int) -> Bool {
         column != nil && Self.noTimes.contains(self.text(column, row).lowercased())

@@ -1,5 +1,5 @@
 /// Reads the Standard Workload Format of the Parallel Workloads Archive: comments after `;`, and 18 numbers for each job,
-/// of which -1 means unknown. The format has no GPUs, so its processors stand for them.
+/// of which -1 means unknown. Further columns are ignored. The format has no GPUs, so its processors stand for them.
 ///
 /// - SeeAlso: Chapin et al., "Benchmarks and Standards for the Evaluation of Parallel Job Schedulers" (1999).
 enum StandardWorkloadFormat {
@@ -7,33 +7,55 @@ enum StandardWorkloadFormat {
     /// The statuses of the parts of a job that was checkpointed. Another line has the whole job.
     private static let partStatuses = ["2", "3", "4"]
 
-    /// Nil if the first line that begins with a number does not have 18 numbers, or has a header above it.
+    /// Nil if the first line that begins with a number has a header above it, or has neither 18 numbers nor the format's
+    /// comments above it.
     static func table(file: String, text: String) throws(TraceError) -> TraceTable? {
         var rows: [(line: Int, fields: [String], baseSeconds: Double)] = []
         var baseSeconds = 0.0
+        var (hasComments, hasJobs, titleWidths) = (false, false, Set<Int>())
         for (index, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
             let fields = line.split { $0.isWhitespace || ",:\u{feff}".contains($0) }.map(String.init)
             // Each of several joined logs counts from its own start.
             if let key = fields.firstIndex(where: { $0.lowercased().hasSuffix("unixstarttime") }) {
                 baseSeconds = fields.dropFirst(key + 1).first.flatMap(UInt32.init).map(Double.init) ?? 0
             }
-            if rows.isEmpty, !line.contains(";"), JobColumns.isHeader(fields) { return nil }
-            guard fields.first?.first?.isNumber == true else { continue }
-            if rows.isEmpty, fields.count != Self.fieldCount || fields.contains(where: { Double($0) == nil }) {
-                return nil
+            if !hasJobs, !line.contains(";"), JobColumns.isHeader(fields) { return nil }
+            guard fields.first?.first?.isNumber == true else {
+                let isComment = fields.first?.first == ";"
+                hasComments = hasComments || isComment && line.count(where: { $0 == ";" }) == 1
+                if !isComment, !fields.isEmpty { titleWidths.insert(fields.count) }
+                continue
             }
-            guard fields.count == Self.fieldCount else {
+            let problem = Self.problem(of: fields)
+            if !hasJobs, !hasComments || fields.count < 2 || fields.prefix(2).contains(where: { Double($0) == nil }) {
+                // A wide table of numbers may have a header that Berth does not know.
+                let hasHeader = fields.count > Self.fieldCount && titleWidths.contains(fields.count)
+                guard problem == nil, !hasHeader else { return nil }
+            }
+            if let problem {
                 throw TraceError(
-                    file: file, line: index + 1, field: nil, found: "\(fields.count) fields",
-                    expected: "\(Self.fieldCount), as in the Standard Workload Format")
+                    file: file, line: index + 1, field: nil, found: problem,
+                    expected: "\(Self.fieldCount) numbers, as in the Standard Workload Format")
             }
+            hasJobs = true
             if !Self.partStatuses.contains(fields[10]) { rows.append((index + 1, fields, baseSeconds)) }
         }
-        guard let firstBase = rows.map(\.baseSeconds).min() else { return nil }
+        guard hasJobs || hasComments && titleWidths.isEmpty else { return nil }
+        guard let firstBase = rows.map(\.baseSeconds).min() else {
+            throw TraceError(
+                file: file, line: 1, field: nil, found: hasJobs ? "only parts of jobs" : "only comments",
+                expected: "a line for each job, as in the Standard Workload Format")
+        }
         return try TraceTable(
             file: file,
             header: .init(line: 1, cells: ["job id", "submit time", "start", "run time", "gpus", "user", "group"]),
             rows: rows.map { .init(line: $0.line, cells: Self.cells($0.fields, later: $0.baseSeconds - firstBase)) })
+    }
+
+    private static func problem(of fields: [String]) -> String? {
+        guard fields.count >= Self.fieldCount else { return "\(fields.count) fields" }
+        return fields.prefix(Self.fieldCount).firstIndex { Double($0) == nil }
+            .map { "'\(fields[$0].prefix(80))' in field \($0 + 1)" }
     }
 
     private static func cells(_ fields: [String], later seconds: Double) -> [String] {

@@ -10,9 +10,11 @@ struct TableRows: Sequence, IteratorProtocol {
         /// The line on which the row begins, from 1.
         let line: Int
         /// Without the spaces around them.
-        let cells: [String]
+        var cells: [String]
         /// Whether the row is a header that the caller knows.
         var isHeader = false
+        /// Whether a quote in the row is never closed, so that its cell has the rest of the file.
+        var hasOpenQuote: Bool = false
 
         /// Whether at least two cells begin with a digit, which tells a row of data from a title or a prompt.
         var hasNumbers: Bool { self.cells.count { $0.first?.isNumber == true } >= 2 }
@@ -55,14 +57,13 @@ struct TableRows: Sequence, IteratorProtocol {
             let separator = self.separator ?? Self.separator(of: text)
             self.separator = separator
             let line = self.line
-            let cells: [String]
+            var row = Row(line: line, cells: [], isHeader: isHeader)
             if separator == Self.space {
-                cells = self.alignedCells(text)
+                row.cells = self.alignedCells(text)
                 (self.position, self.line) = (text.endIndex + 1, line + 1)
             } else {
-                cells = self.readCells(separator)
+                (row.cells, row.hasOpenQuote) = self.readCells(separator)
             }
-            let row = Row(line: line, cells: cells, isHeader: isHeader)
             if row.cells.contains(where: { !$0.isEmpty }) { return row }
         }
         return nil
@@ -99,7 +100,7 @@ struct TableRows: Sequence, IteratorProtocol {
         return self.columns.map { Self.trimmed(line.dropFirst($0.lowerBound).prefix($0.count)) }
     }
 
-    private mutating func readCells(_ separator: UInt8) -> [String] {
+    private mutating func readCells(_ separator: UInt8) -> (cells: [String], hasOpenQuote: Bool) {
         var cells: [String] = []
         var cell: [UInt8] = []
         var isQuoted = false
@@ -123,7 +124,7 @@ struct TableRows: Sequence, IteratorProtocol {
                 cell.append(byte)
             }
         }
-        return cells + [Self.trimmed(cell[...])]
+        return (cells + [Self.trimmed(cell[...])], isQuoted)
     }
 
     private static func trimmed(_ cell: ArraySlice<UInt8>) -> String {

@@ -21,6 +21,7 @@ struct TraceTable {
         self.header = TableRows.Row(line: first.line, cells: first.cells.map { $0.lowercased() })
         let width = first.cells.count
         for row in rows where !row.cells.elementsEqual(self.header.cells, by: { $0.lowercased() == $1 }) {
+            if row.hasOpenQuote { throw Self.openQuote(in: row, of: file) }
             guard row.cells.count >= width, row.cells[width...].allSatisfy(\.isEmpty) else {
                 throw TraceError(
                     file: file, line: row.line, field: nil, found: "\(row.cells.count) fields",
@@ -28,6 +29,11 @@ struct TraceTable {
             }
             self.rows.append(row)
         }
+    }
+
+    private static func openQuote(in row: TableRows.Row, of file: String) -> TraceError {
+        TraceError(
+            file: file, line: row.line, field: nil, found: "a quote that is not closed", expected: "a second quote")
     }
 
     /// The tables of joined files, each with its own header and separator. Titles above a header are left out.
@@ -40,6 +46,9 @@ struct TraceTable {
         isHeader: @escaping ([String]) -> Bool
     ) throws(TraceError) -> (tables: [TraceTable], textLineCount: Int) {
         let rows = Array(TableRows(text, isHeader: isHeader))
+        if let last = rows.last, last.hasOpenQuote, last.cells.count > 1 || last.cells[0].contains(where: \.isNewline) {
+            throw Self.openQuote(in: last, of: file)
+        }
         let starts = rows.indices.filter { rows[$0].isHeader }
         var (tables, textLineCount) = ([TraceTable](), 0)
         if let stray = rows[..<(starts.first ?? 0)].first(where: { $0.hasNumbers && $0.cells.count > 2 }),
