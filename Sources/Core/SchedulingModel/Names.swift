@@ -48,11 +48,18 @@ public struct ResourceName: Hashable, Comparable, Sendable, CustomStringConverti
     package static let nodes = ResourceName("nodes")
     /// AWS's network interfaces for RDMA.
     package static let efa = ResourceName("vpc.amazonaws.com/efa")
+    /// AWS's network interfaces for pods that have a security group of their own.
+    package static let podENI = ResourceName("vpc.amazonaws.com/pod-eni")
     public static let nvidiaGPU = ResourceName("nvidia.com/gpu")
 
     /// Extended resources have a domain in their name. Hugepages do not; they are counted like memory.
     public var isExtended: Bool {
         self.rawValue.utf8.contains(UInt8(ascii: "/")) && !self.rawValue.hasPrefix("kubernetes.io/")
+    }
+
+    /// Whether both names have the same part before the slash.
+    package func hasVendor(of other: ResourceName) -> Bool {
+        self.rawValue.prefix { $0 != "/" } == other.rawValue.prefix { $0 != "/" }
     }
 
     public var description: String { self.rawValue }

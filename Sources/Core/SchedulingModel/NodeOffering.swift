@@ -46,7 +46,7 @@ public struct NodeOffering: Hashable, Sendable {
     package var deviceCount: Int { Int(clamping: self.capacity.entries.first { $0.name.isExtended }?.amount ?? 0) }
     /// Whether Berth currently must not buy this offering, for example because the last launch was refused.
     package var isBlocked = false
-    /// Whether the price is derived from a published average saving.
+    /// Whether the price is a guess, or that of another region or year.
     package var isPriceEstimated = false
     /// The price of the same machine on demand, even if the pool may not buy that. Nil if unknown.
     package var onDemandPerHourMicroUSD: Int64?
@@ -143,6 +143,8 @@ public struct NodePool: Hashable, Sendable {
     package var nodeLifeSeconds: Int64?
     /// The least time for which a node's pods must not have changed before the node is scaled down or emptied.
     package var consolidateAfterSeconds: Int64 = 0
+    /// The conditions on labels whose values each launch chooses for its pods. The templates do not have these labels.
+    package var openLabels: [LabelRequirement] = []
 
     public init(
         name: String, offerings: [NodeOffering], nodeCount: Int = 0, minNodes: Int = 0, maxNodes: Int = 1000,

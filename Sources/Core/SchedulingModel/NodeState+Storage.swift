@@ -21,6 +21,7 @@ extension NodeState {
         var claimableDevices: DeviceInventory?
         var heldClaims: [HeldClaim] = []
         var unreportedDevices: ResourceName?
+        var emptyResources: [ResourceName] = []
         var healthFacts = HealthFacts()
         var numa: NUMALayout?
         var largeImages: [ImageID] = []

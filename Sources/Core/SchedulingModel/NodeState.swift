@@ -94,6 +94,12 @@ public struct NodeState: Hashable, Sendable {
         get { self.storage.fields.unreportedDevices }
         set { self.ownStorage().fields.unreportedDevices = newValue }
     }
+    /// The extended resources that the node lists with the amount 0, while it offers nothing else of their vendor. The
+    /// kubelet keeps the name when a device plugin has stopped. Sorted, and only for messages.
+    package var emptyResources: [ResourceName] {
+        get { self.storage.fields.emptyResources }
+        set { self.ownStorage().fields.emptyResources = newValue }
+    }
     /// Read it through `health`.
     package var healthFacts: HealthFacts {
         get { self.storage.fields.healthFacts }

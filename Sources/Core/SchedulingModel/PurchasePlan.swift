@@ -57,8 +57,13 @@ public struct Purchase: Hashable, Sendable {
     package var isForSpares = false
     /// The number of accelerators in each node.
     public var deviceCount = 0
-    /// Whether the price is derived from a published average saving.
+    /// Whether the price is a guess, or that of another region or year.
     public var isPriceEstimated = false
+    package var isOnDemandPriceEstimated: Bool = false
+    /// The values that the nodes get for the pool's `openLabels`.
+    package var labels: [String: String] = [:]
+    /// `pods`, by the node on which the planner has placed them.
+    package var podsByNode: [[PodKey]] = []
 
     public init(
         pool: String, offering: OfferingKey, nodeCount: Int, pricePerHourMicroUSD: Int64,
@@ -108,6 +113,8 @@ public struct UnservedPod: Hashable, Sendable {
     /// Set if an offering is large enough according to the pool's settings, but its real nodes have too little
     /// capacity.
     public var shortfall: OfferingShortfall?
+    /// Set if the pools could run other members of the pod's gang, but neither a node nor an offering fits this one.
+    package var blockingMember: PodKey?
 
     public init(pod: PodKey, reason: Reason, fullPools: [FullPool] = []) {
         self.pod = pod

@@ -19,6 +19,13 @@ public struct LabelRequirement: Hashable, Sendable {
         self.condition = condition
     }
 
+    /// Whether the API server accepts the text as the value of a label.
+    package static func isValid(value: String) -> Bool {
+        value.utf8.count <= 63
+            && value.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }
+            && ![value.first, value.last].contains { $0.map("-_.".contains) ?? false }
+    }
+
     public func matches(_ labels: [String: String]) -> Bool { self.matches(value: labels[self.key]) }
 
     /// - Parameter value: The label's value, or nil if the object has no such label.

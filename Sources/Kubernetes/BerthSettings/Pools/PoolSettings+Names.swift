@@ -6,11 +6,7 @@ extension PoolSettings {
     /// The pool's name. It has to be a valid label value, because nodes carry it as a label.
     static func name(_ fields: ObjectReader) -> String? {
         guard let name = fields.requiredString("name") else { return nil }
-        let isLabel =
-            name.utf8.count <= 63
-            && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }
-            && ![name.first, name.last].contains { $0.map("-_.".contains) ?? true }
-        guard isLabel else {
+        guard !name.isEmpty, LabelRequirement.isValid(value: name) else {
             fields.report(
                 "name",
                 expected:
