@@ -24,6 +24,40 @@ struct PurchaseTests {
         #expect(plan.unserved == [])
     }
 
+    @Test("the plan packs the new nodes as the search did")
+    func manyCores() throws {
+        var offering = self.large
+        offering.template.allocatable[.cpu] = 95_000
+        let sizes: [(count: Int, gpus: Int, cores: Int64)] = [(6, 1, 20), (3, 8, 16), (3, 2, 60), (1, 1, 30)]
+        let pods = sizes.flatMap { repeatElement($0, count: $0.count) }.enumerated().map { index, size in
+            var pod = PodState.gpu("p\(index)", count: size.gpus)
+            pod.requests[.cpu] = size.cores * 1000
+            return pod
+        }
+        #expect(try Shop.purchases(pods: pods, pools: [Shop.pool([offering])]).lines == ["7 x box-8 on-demand in a"])
+    }
+
+    @Test("a single pod gets only what a gang leaves of its node")
+    func besideGang() throws {
+        let (members, group) = self.gang(2, gpus: 2)
+        var pods = members
+        for index in pods.indices { pods[index].constraints.nodeSelector = ["topology.kubernetes.io/zone": "b"] }
+        let dear = Shop.offering("dear-8", price: 9_000_000, gpus: 8, zone: "b")
+        let plan = try Shop.purchases(
+            pods: pods + [.gpu("a", count: 8), .gpu("b", count: 4)], groups: [group],
+            pools: [Shop.pool([self.large, dear])])
+        #expect(plan.lines == ["1 x dear-8 on-demand in b", "1 x box-8 on-demand in a"])
+    }
+
+    @Test("within a limit, no nodes are bought for a gang if a pod of higher priority would take one")
+    func limitBesideGang() throws {
+        let (pods, group) = self.gang(2, gpus: 8)
+        let plan = try Shop.purchases(
+            pods: pods + [.gpu("a", count: 8, priority: 5)], groups: [group],
+            pools: [Shop.pool([self.large], maxNodes: 2)])
+        #expect(plan.purchases.flatMap(\.pods).map(\.name) == ["a"])
+    }
+
     @Test("pods of different Jobs count as equal, unless their rules about other pods select by the Job")
     func jobs() {
         func shapes(apart: Bool) -> Int {

@@ -31,6 +31,13 @@ struct ReplacementTests {
         #expect(try self.replacement([.gpu("p", count: 2, on: "a")]) == "box-2 spot in a")
     }
 
+    @Test("types that are too small use up no trials", arguments: [[2], [1, 1]])
+    func manyTypes(gpus: [Int]) throws {
+        let tiny = (1...4).map { Shop.offering("box-1-\($0)", price: Int64($0) * 100_000, gpus: 1, .spot) }
+        let pods = gpus.enumerated().map { PodState.gpu("p\($0)", count: $1, on: "a") }
+        #expect(try self.replacement(pods, offerings: [Self.dear, Self.small] + tiny) == "box-2 spot in a")
+    }
+
     @Test("ignores offerings that are sold out, beyond the pool's limit or not cheaper")
     func impossible() throws {
         let pods = [PodState.gpu("p", count: 8, on: "a")]

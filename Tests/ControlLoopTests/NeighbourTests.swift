@@ -101,6 +101,52 @@ struct NeighbourTests {
         #expect(world.written["t-1"]?.needsEFA == (interfaces > 0))
     }
 
+    @Test("each launch has the value of an open label that its pods select, and is not repeated")
+    func openLabel() {
+        let pods = ["a", "b"].map { team in Self.pod(team, gpus: 1) { $0.constraints.nodeSelector = ["team": team] } }
+        var world = CapacityWorld(
+            pods: pods, pool: Self.pool { $0.openLabels = [LabelRequirement(key: "team", .exists)] })
+        world.write()
+        world.pass(1000)
+        world.write()
+        #expect(world.written.values.map { $0.labels["team"] ?? "" }.sorted() == ["a", "b"])
+    }
+
+    @Test(
+        "after a few refusals of spot, the other types are the last choice",
+        arguments: [(1, 6, true, 6), (5, 1, true, 4), (5, 3, true, 4), (5, 1, false, 5)])
+    func soldOut(types: Int, zones: Int, hasOnDemand: Bool, refusals: Int) {
+        var pool = CapacityWorld.pool()
+        let spot = (0..<types * zones).map { index in
+            var offering = pool.offerings[0]
+            offering.key = OfferingKey(
+                instanceType: "box-\(index / zones)", zone: "z\(index % zones)", capacityType: .spot)
+            offering.pricePerHourMicroUSD += Int64(index / zones) * 100_000
+            return offering
+        }
+        pool.offerings = spot + (hasOnDemand ? [pool.offerings[1]] : [])
+        var world = CapacityWorld(pods: [Self.pod("p")], pool: pool)
+        for _ in 0..<20 where !world.written.values.contains(where: { $0.offering == CapacityWorld.onDemand }) {
+            world.launch(.refused(.noCapacity))
+            world.write()
+        }
+        #expect(world.written.values.count { $0.offering.capacityType == .spot } == refusals)
+        #expect(world.written.count == refusals + (hasOnDemand ? 1 : 0))
+    }
+
+    @Test("nodes that hold their pods only in one arrangement are not followed by another")
+    func tightPurchase() {
+        let sizes: [(count: Int, gpus: Int, cores: Int64)] = [(6, 1, 20), (3, 8, 16), (3, 2, 60), (1, 1, 30)]
+        let pods = sizes.flatMap { repeatElement($0, count: $0.count) }.enumerated().map { index, size in
+            Self.pod("p\(index)", gpus: size.gpus) { $0.requests[.cpu] = size.cores * 1000 }
+        }
+        var world = CapacityWorld(pods: pods, pool: Self.pool { $0.offerings[0].template.allocatable[.cpu] = 95_000 })
+        world.write()
+        world.pass(1000)
+        world.write()
+        #expect(world.written.values.map(\.count) == [7])
+    }
+
     @Test("a known end is announced in time for a checkpoint and a replacement, also after a restart")
     func knownEnd() throws {
         let pool = Self.pool { $0.nodeLifeSeconds = 7200 }

@@ -184,6 +184,13 @@ struct AvailableOfferings {
         return found
     }
 
+    /// The first of a gang's members that no offering runs; nil unless an offering runs another of them.
+    func blockingMember(among members: [Int], in snapshot: ClusterSnapshot) -> PodKey? {
+        let pods = DemandShape.shapes(of: members, in: snapshot).map(\.pod)
+        let unfit = pods.filter { pod in !self.offerings.contains { CoverProblem.runs(pod, on: $0.template) } }
+        return unfit.count < pods.count ? unfit.first?.key : nil
+    }
+
     func launch(of offering: Int, count: Int) -> Launch {
         let pool = self.pools[self.poolByOffering[offering]]
         return Launch(
@@ -196,12 +203,12 @@ struct AvailableOfferings {
         counts.sorted { $0.key < $1.key }.map { self.launch(of: $0.key, count: $0.value) }
     }
 
-    /// The on-demand price of the same instance type and zone in the same pool.
-    func onDemandPrice(of offering: Int) -> Int64? {
+    /// The same instance type and zone in the same pool, on demand.
+    func onDemand(like offering: Int) -> NodeOffering? {
         let key = self.offerings[offering].key
         return self.pools[self.poolByOffering[offering]].offerings.first {
             $0.key.capacityType == .onDemand && $0.key.instanceType == key.instanceType && $0.key.zone == key.zone
-        }?.pricePerHourMicroUSD
+        }
     }
 
     /// Whether `count` nodes of one launch are guaranteed to share one topology domain (such as a rack or an NVLink

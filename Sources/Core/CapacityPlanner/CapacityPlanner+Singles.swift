@@ -85,7 +85,12 @@ extension CapacityPlanner {
                 trial.add(
                     markets.divide(choice.launches, for: waiting, in: trial.original, open, self.interruptions),
                     for: nil)
+                var guided = trial
                 try trial.replan(self.configuration)
+                if trial.placedCount(of: waiting) < choice.nodes.reduce(0, { $0 + $1.pods.count }) {
+                    try guided.replan(self.configuration, following: choice.nodes, after: nodeCount)
+                    if guided.placedCount(of: waiting) > trial.placedCount(of: waiting) { trial = guided }
+                }
                 trial.dropUnusedNodes()
                 if trial.boughtNodeCount == nodeCount { break }
                 available.take(used: trial.usedNodes)
@@ -99,9 +104,10 @@ extension CapacityPlanner {
         return self.choice(for: served, in: trial.original, before, &ignored).lowerBound
     }
 
-    /// The maximum number of searches for each pool priority. The planner may pack pods differently from `CoverSearch`.
-    /// The search is repeated for the pods that are left over.
+    /// The maximum number of searches for each pool priority. The planner knows rules that `CoverSearch` does not, so
+    /// the search is repeated for the pods that are left over.
     private static let coverRounds = 3
+
     /// Buys for the pods that say where they want to run.
     private func buyByDomain(
         _ pods: [Int], followingPreferences: Bool, _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial

@@ -49,7 +49,9 @@ public struct CapacityPlanner: Sendable {
         let demand = CapacityDemand(snapshot: snapshot, pending: plan.pending, pools: pools) {
             DeadlineTerms(of: $0, in: snapshot, interruptions: self.interruptions, atSeconds: now)
         }
-        let start = AvailableOfferings(pools: pools, blocked: blocked, atSeconds: now)
+        let labeled = pools.labeled(
+            for: (demand.gangs.map(\.pods) + demand.singles.map { [$0] }).map { $0.map { snapshot.pods[$0] } })
+        let start = AvailableOfferings(pools: labeled, blocked: blocked, atSeconds: now)
         let whole = Wave(gangs: demand.gangs, singles: demand.singles)
         let purchases = try self.plan([whole], of: demand, snapshot, plan, start, atSeconds: now)
         guard purchases.unserved.contains(where: { $0.reason == .spendLimitReached }) else { return purchases }
@@ -108,24 +110,53 @@ public struct CapacityPlanner: Sendable {
             demand: demand, available: available, interruptions: self.interruptions, refusals: refusals, bound: bound)
     }
 
+    /// Single pods get only what the gangs leave of their nodes, because their own nodes may be cheaper. If a limit then
+    /// keeps one pending, it would take a gang's node after all, so all pods compete for the nodes.
+    ///
     /// - Returns: A lower bound for the cost of nodes for the single pods.
     private func buy(
         for wave: Wave, _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial,
         _ refusals: inout UnservedReasons, atSeconds now: Int64?
     ) throws(RefusedPlan) -> Double {
+        let before = wave.gangs.isEmpty ? nil : (available, trial, refusals)
+        let bound = try self.buy(for: wave, withholding: wave.singles, &available, &trial, &refusals, atSeconds: now)
+        guard let before, wave.singles.contains(where: trial.isPending),
+            available.offerings.indices.contains(where: available.isFull)
+        else { return bound }
+        (available, trial, refusals) = before
+        return try self.buy(for: wave, withholding: [], &available, &trial, &refusals, atSeconds: now)
+    }
+
+    /// - Parameter withheld: The pods that are not placed until the gangs have their nodes.
+    private func buy(
+        for wave: Wave, withholding withheld: [Int], _ available: inout AvailableOfferings,
+        _ trial: inout PurchaseTrial,
+        _ refusals: inout UnservedReasons, atSeconds now: Int64?
+    ) throws(RefusedPlan) -> Double {
         let snapshot = trial.original
         // The nodes that were bought for earlier work may have capacity left.
         if trial.boughtNodeCount > 0 { try trial.replan(self.configuration) }
-        try self.buyAtOnce(
-            wave.gangs.filter { trial.placedCount(of: $0.pods) < $0.pods.count }, &available, &trial)
+        let (gangs, nodeCount) = (
+            wave.gangs.filter { trial.placedCount(of: $0.pods) < $0.pods.count }, trial.boughtNodeCount
+        )
+        let fitting = try trial.membersThatFit(gangs, self.configuration)
+        trial.withheld.formUnion(withheld)
+        try self.buyAtOnce(gangs, besides: fitting, &available, &trial)
         for gang in wave.gangs where trial.placedCount(of: gang.pods) < gang.pods.count {
             let launches = GangLaunches(
                 gang, available: available, interruptions: self.interruptions, snapshot: snapshot)
             if let reason = launches.refusal { refusals.note(gang.pods, reason, fullPools: launches.fullPools) }
+            if launches.refusal == .noOfferingFits,
+                let member = available.blockingMember(among: gang.pods.filter { !fitting.contains($0) }, in: snapshot)
+            {
+                refusals.note(gang.pods, blockedBy: member)
+            }
             try self.buy(launches, &available, &trial)
             // Members above the minimum of an elastic gang may be left over.
             if gang.isElastic { refusals.note(gang.pods.filter { trial.isPending($0) }, .offeringsExhausted) }
         }
+        trial.withheld.subtract(withheld)
+        if trial.boughtNodeCount > nodeCount, !withheld.isEmpty { try trial.replan(self.configuration) }
         let singles = Dictionary(grouping: wave.singles) {
             DeadlineTerms(of: [$0], in: snapshot, interruptions: self.interruptions, atSeconds: now)
         }
@@ -138,11 +169,13 @@ public struct CapacityPlanner: Sendable {
     }
 
     /// Tries the cheapest launch for every gang in one common trial. Most gangs need no further trial.
+    ///
+    /// - Parameter fitting: The members that fit on existing nodes.
     private func buyAtOnce(
-        _ gangs: [CapacityDemand.Gang], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
+        _ gangs: [CapacityDemand.Gang], besides fitting: Set<Int>, _ available: inout AvailableOfferings,
+        _ trial: inout PurchaseTrial
     ) throws(RefusedPlan) {
         var (reserved, counts, isAdded) = (available, trial.usedNodes, false)
-        let fitting = try trial.membersThatFit(gangs, self.configuration)
         var markets = trial.markets(of: gangs.flatMap(\.pods))
         for gang in gangs {
             // Unless the gang must share a topology domain, buy only for the members that do not fit on existing nodes.
@@ -208,15 +241,29 @@ public struct CapacityPlanner: Sendable {
         return Dictionary(counts, uniquingKeysWith: +)
     }
 
+    /// The result of a search for single pods.
+    struct Choice {
+        /// One machine, and the positions of its pods in the snapshot.
+        struct Node {
+            let offering: Int
+            var pods: [Int] = []
+        }
+
+        var launches: [Launch] = []
+        /// Includes machines that a pool's limits then keep out of `launches`.
+        var nodes: [Node] = []
+        var lowerBound: Double = 0
+    }
+
     /// The cheapest nodes that hold these pods, by offering.
     func choice(
         for pods: [Int], in snapshot: ClusterSnapshot, _ available: AvailableOfferings,
         _ refusals: inout UnservedReasons
-    ) -> (launches: [Launch], lowerBound: Double) {
+    ) -> Choice {
         // TPU slices are left out: they are bought whole, for gangs only.
         let open = available.openOfferings.filter { available.offerings[$0].template.slice == nil }
         let shapes = self.runnable(DemandShape.shapes(of: pods, in: snapshot), available, open, &refusals)
-        guard !shapes.isEmpty else { return ([], 0) }
+        guard !shapes.isEmpty else { return Choice() }
         // A free offering counts as a millionth of a dollar, so that fewer nodes are preferred.
         let costs = open.map {
             max(1, self.interruptions.expectedCostPerHour(available.offerings[$0], count: 1, together: false))
@@ -228,10 +275,18 @@ public struct CapacityPlanner: Sendable {
         for (position, count) in cover.left.enumerated() where count > 0 {
             refusals.note(shapes[position].pods, .offeringsExhausted)
         }
-        var counts: [Int: Int] = [:]
-        for node in cover.nodes { counts[open[node.pattern.offering], default: 0] += node.count }
+        var (counts, nodes, left) = ([Int: Int](), [Choice.Node](), shapes.map { $0.pods[...] })
+        for pattern in cover.nodes.flatMap({ repeatElement($0.pattern, count: $0.count) }) {
+            var node = Choice.Node(offering: open[pattern.offering])
+            for entry in pattern.counts {
+                node.pods += left[entry.shape].prefix(entry.pods)
+                left[entry.shape] = left[entry.shape].dropFirst(entry.pods)
+            }
+            counts[node.offering, default: 0] += 1
+            nodes.append(node)
+        }
         if available.trim(&counts) { refusals.note(shapes.flatMap(\.pods), .offeringsExhausted) }
-        return (available.launches(counts), cover.lowerBound)
+        return Choice(launches: available.launches(counts), nodes: nodes, lowerBound: cover.lowerBound)
     }
 
     /// The pod shapes that fit on at least one available offering. For the other shapes, records why no node is bought.

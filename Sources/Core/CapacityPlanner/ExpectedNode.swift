@@ -25,4 +25,13 @@ extension NodePool {
         self.offerings.first { $0.key == key }?.template.expected(
             as: name, launch: launch, sharedLevel: self.launchLevel, sharesNVLink: self.launchSharesNVLink)
     }
+
+    /// The same for a launch that has chosen values for `openLabels`.
+    package func expectedNode(
+        _ key: OfferingKey, as name: NodeName, launch: String, labels: [String: String]
+    ) -> NodeState? {
+        var node = self.expectedNode(key, as: name, launch: launch)
+        if !labels.isEmpty { node?.labels.merge(labels) { $1 } }
+        return node
+    }
 }

@@ -101,6 +101,22 @@ struct PurchaseTrial {
         self.bind(try Planner(configuration: configuration).plan(self.snapshot).assignments)
     }
 
+    /// Like `replan`, but each pod first tries the node that the search chose for it.
+    ///
+    /// - Parameter first: The number of nodes that were bought before the search.
+    mutating func replan(
+        _ configuration: PlannerConfiguration, following contents: [CapacityPlanner.Choice.Node], after first: Int
+    ) throws(RefusedPlan) {
+        var (guided, rest) = (self, Dictionary(grouping: contents, by: \.offering))
+        let planned = self.bought[first...].map { rest[$0.offering]?.popLast() }
+        // Some of a service's machines may be in another market than the search chose.
+        var moved = rest.sorted { $0.key < $1.key }.flatMap(\.value)
+        for (node, content) in zip(self.bought[first...], planned) {
+            for pod in (content ?? moved.popLast())?.pods ?? [] { guided.pods[pod].nominatedNode = node.state.name }
+        }
+        self.bind(try Planner(configuration: configuration).plan(guided.snapshot).assignments)
+    }
+
     /// Removes bought nodes that are still empty.
     mutating func dropUnusedNodes() {
         let used = Set(self.pods.compactMap(\.node))
@@ -149,17 +165,13 @@ struct PurchaseTrial {
     ) -> PurchasePlan {
         let podsByNode = Dictionary(grouping: self.pods.filter { $0.node != nil }, by: \.node)
         var order: [Lot] = []
-        var lots: [Lot: (nodes: Int, pods: [PodKey])] = [:]
+        var lots: [Lot: [[PodKey]]] = [:]
         for node in self.bought {
             let lot = Lot(offering: node.offering, group: node.group)
             if lots[lot] == nil { order.append(lot) }
-            lots[lot, default: (0, [])].nodes += 1
-            lots[lot, default: (0, [])].pods += podsByNode[node.state.name, default: []].map(\.key)
+            lots[lot, default: []].append(podsByNode[node.state.name, default: []].map(\.key))
         }
-        let purchases = order.map { lot in
-            let (nodes, pods) = lots[lot] ?? (0, [])
-            return Self.purchase(lot, nodes: nodes, pods: pods.sorted(), available, interruptions)
-        }
+        let purchases = order.map { Self.purchase($0, podsByNode: lots[$0] ?? [], available, interruptions) }
         let waiting = self.pods.indices.filter { demand.isPending[$0] && self.isPending($0) }
         let unserved = waiting.map { index in
             let key = self.original.pods[index].key
@@ -179,18 +191,23 @@ struct PurchaseTrial {
     }
 
     private static func purchase(
-        _ lot: Lot, nodes: Int, pods: [PodKey], _ available: AvailableOfferings, _ interruptions: InterruptionModel
+        _ lot: Lot, podsByNode: [[PodKey]], _ available: AvailableOfferings, _ interruptions: InterruptionModel
     ) -> Purchase {
-        let offering = available.offerings[lot.offering]
+        let (offering, nodes) = (available.offerings[lot.offering], podsByNode.count)
         let expected = interruptions.expectedCostPerHour(offering, count: nodes, together: lot.group != nil)
+        let onDemand = available.onDemand(like: lot.offering)
         var purchase = Purchase(
             pool: offering.pool, offering: offering.key, nodeCount: nodes,
             pricePerHourMicroUSD: offering.pricePerHourMicroUSD * Int64(nodes),
             expectedCostPerHourMicroUSD: Int64(expected.rounded()),
-            onDemandPricePerHourMicroUSD: available.onDemandPrice(of: lot.offering).map { $0 * Int64(nodes) },
-            group: lot.group, pods: pods)
+            onDemandPricePerHourMicroUSD: onDemand.map { $0.pricePerHourMicroUSD * Int64(nodes) },
+            group: lot.group, pods: podsByNode.joined().sorted())
+        purchase.podsByNode = podsByNode
         purchase.deviceCount = offering.deviceCount
         purchase.isPriceEstimated = offering.isPriceEstimated
+        purchase.isOnDemandPriceEstimated = onDemand?.isPriceEstimated ?? false
+        purchase.labels = available.pools[available.poolByOffering[lot.offering]]
+            .chosenLabels(in: offering.template.labels)
         return purchase
     }
 }

@@ -10,7 +10,7 @@ public struct ReplacementPlanner: Sendable {
     public var interruptions: InterruptionModel
     /// The longest period over which savings are counted, in hours.
     public var savingHours = 4.0
-    /// The maximum number of other machine types that are tried for one workload, cheapest first.
+    /// The maximum number of other machine types that are large enough and are tried for one workload, cheapest first.
     public var trialLimit = 2
     public var configuration: PlannerConfiguration
 
@@ -216,25 +216,57 @@ public struct ReplacementPlanner: Sendable {
 
     // MARK: Trials
 
-    /// Tries `trialLimit` machine types, and then the present type in up to three zones.
+    /// Tries `trialLimit` machine types that are large enough, and then the present type in up to three zones.
     package func firstThatFits(
         _ offers: [Offer], _ workload: Workload, in snapshot: ClusterSnapshot, pools: [NodePool]
     ) throws(RefusedPlan) -> Offer? {
         let offers = self.preferringOtherMarkets(offers, workload, in: snapshot)
+        let old = snapshot.nodeIndex(of: workload.bought[0].node.name).map { snapshot.nodes[$0].labels } ?? [:]
+        func nodes(of offer: Offer, count: Int) -> [NodeState] {
+            guard let pool = pools.first(where: { $0.name == offer.offering.pool }) else { return [] }
+            return (0..<count).compactMap {
+                pool.expectedNode(
+                    offer.offering.key, as: NodeName("(new \(pool.name) \($0))"), launch: "new",
+                    labels: pool.chosenLabels(in: old))
+            }
+        }
         // The zones of one type have almost the same price, and would use up the trials.
-        var types: Set<String> = []
-        let firsts = offers.filter { types.insert($0.offering.key.instanceType).inserted }
+        var firsts: [Offer] = []
+        for offer in offers where firsts.count < self.trialLimit {
+            guard !firsts.contains(where: { $0.offering.key.instanceType == offer.offering.key.instanceType }),
+                let node = nodes(of: offer, count: 1).first,
+                Self.mayHold(
+                    offer.minCount == nil ? workload : workload.replacing(offer.count), offer.count, like: node)
+            else { continue }
+            firsts.append(offer)
+        }
         let sameType = offers.filter { $0.offering.key.instanceType == workload.bought[0].offering.key.instanceType }
         var tried: Set<Offer> = []
-        for offer in firsts.prefix(self.trialLimit) + sameType.prefix(3) where tried.insert(offer).inserted {
-            guard let pool = pools.first(where: { $0.name == offer.offering.pool }) else { continue }
-            let nodes = (0..<offer.count).compactMap {
-                pool.expectedNode(offer.offering.key, as: NodeName("(new \(pool.name) \($0))"), launch: "new")
-            }
+        for offer in firsts + sameType.prefix(3) where tried.insert(offer).inserted {
             let replaced = offer.minCount == nil ? workload : workload.replacing(offer.count)
-            if try self.places(of: replaced, onto: nodes, in: snapshot) != nil { return offer }
+            let new = nodes(of: offer, count: offer.count)
+            if !new.isEmpty, try self.places(of: replaced, onto: new, in: snapshot) != nil { return offer }
         }
         return nil
+    }
+
+    /// A quick test before a trial: each pod of the replaced nodes runs on such a node, and their sum fits on `count` of
+    /// them. Anchors that may move elsewhere do not count.
+    private static func mayHold(_ workload: Workload, _ count: Int, like node: NodeState) -> Bool {
+        let pods = workload.pods.filter { pod in
+            pod.node.map { workload.staying[$0] == nil } ?? true && (workload.anchorNodes.isEmpty || !pod.isAnchor)
+        }
+        guard pods.allSatisfy({ CoverProblem.runs($0, on: node) }) else { return false }
+        var (sum, thousandths) = (ResourceAmounts(), 0)
+        for pod in pods {
+            for entry in pod.requests.entries where !pod.isReplaced(entry.name, on: node) {
+                sum[entry.name] = sum[entry.name].addingSaturated(entry.amount)
+            }
+            thousandths += DeviceTake.of(pod, on: node).map { $0.deviceCount * $0.thousandths } ?? 0
+        }
+        let devices = node.devicePools.reduce(node.claimableDevices?.cardCount ?? 0) { $0 + $1.deviceCount }
+        return thousandths <= devices * count * 1000
+            && sum.entries.allSatisfy { $0.amount <= node.allocatable[$0.name].multipliedSaturated(by: Int64(count)) }
     }
 
     /// Puts first an offer that is as good as the cheapest, in the market in which the services have the fewest machines.

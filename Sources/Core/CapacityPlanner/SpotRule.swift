@@ -128,7 +128,7 @@ package final class SpotRule {
 
     /// The offerings that run the workload within the limits of an empty pool.
     private func allOffers(for pods: [PodState], like examples: [PodState]) -> [Offer] {
-        self.pools.flatMap { pool in
+        self.pools.labeled(for: [examples]).flatMap { pool in
             pool.offerings.compactMap { offering -> Offer? in
                 guard offering.key.capacityType != .reserved,
                     examples.allSatisfy({ CoverProblem.runs($0, on: offering.template) })

@@ -5,6 +5,11 @@ struct UnservedReasons {
     private var reasons: [Int: UnservedPod.Reason] = [:]
     /// The pools that could run each pod if their limits were higher.
     private var fullPools: [Int: [FullPool]] = [:]
+    private var blockingMembers: [Int: PodKey] = [:]
+
+    mutating func note(_ pods: [Int], blockedBy member: PodKey) {
+        for pod in pods { self.blockingMembers[pod] = member }
+    }
 
     mutating func note(_ pods: [Int], _ reason: UnservedPod.Reason, fullPools: [FullPool] = []) {
         for pod in pods where self.reasons[pod] == nil {
@@ -35,6 +40,8 @@ struct UnservedReasons {
         if reason == .offeringsExhausted, pools.contains(where: { $0.spendLimit != nil }) {
             reason = .spendLimitReached
         }
-        return UnservedPod(pod: key, reason: reason, fullPools: pools)
+        var unserved = UnservedPod(pod: key, reason: reason, fullPools: pools)
+        unserved.blockingMember = self.blockingMembers[pod]
+        return unserved
     }
 }

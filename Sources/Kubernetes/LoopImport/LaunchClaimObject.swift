@@ -27,6 +27,9 @@ package enum LaunchClaimObject {
         if !claim.template.isEmpty { data["template"] = .string(claim.template) }
         if !claim.taints.isEmpty { data["taints"] = .string(claim.taints.map(Self.text).joined(separator: ",")) }
         if claim.needsEFA { data["efa"] = "true" }
+        if !claim.labels.isEmpty {
+            data["labels"] = .string(claim.labels.map { "\($0)=\($1)" }.sorted().joined(separator: ","))
+        }
         if claim.pricePerHourMicroUSD > 0 { data["price"] = .string(String(claim.pricePerHourMicroUSD)) }
         if let end = claim.endMillis { data["end"] = .string(String(end)) }
         if claim.restsUntilMillis > 0 { data["restsUntil"] = .string(String(claim.restsUntilMillis)) }
@@ -64,6 +67,10 @@ package enum LaunchClaimObject {
         claim.replaces = text("replaces").map { NodeName($0) }
         claim.restsUntilMillis = text("restsUntil").flatMap { Int64($0) } ?? 0
         claim.needsEFA = text("efa") == "true"
+        for label in (text("labels") ?? "").split(separator: ",") {
+            let key = label.prefix { $0 != "=" }
+            claim.labels[String(key)] = String(label.dropFirst(key.count + 1))
+        }
         claim.pricePerHourMicroUSD = max(0, text("price").flatMap { Int64($0) } ?? 0)
         claim.endMillis = text("end").flatMap { Int64($0) }
         claim.template = text("template") ?? ""

@@ -1,3 +1,4 @@
+import CapacityPlanner
 import SchedulingModel
 
 extension PublishedPlan {
@@ -20,7 +21,7 @@ extension PublishedPlan {
         if !hasClosedNode, unserved.allSatisfy(lasting.contains) { return true }
         return Set(members.flatMap(\.deviceRequests).map(\.resource)).contains { resource in
             let needed = members.reduce(0) { $0 + Int128($1.requests[resource]) }
-            return needed > self.most(resource, selectedBy: selectors, pools)
+            return needed > self.most(resource, selectedBy: selectors, pools.labeled(for: [members]))
         }
     }
 

@@ -79,6 +79,8 @@ public struct LaunchClaim: Hashable, Sendable {
     public var taints: [Taint] = []
     /// Whether the machines must have EFA interfaces, which some providers attach only on request.
     package var needsEFA = false
+    /// The values that the nodes get for the pool's `openLabels`.
+    package var labels: [String: String] = [:]
     /// The price of one machine at the launch, in millionths of a dollar per hour; 0 if unknown.
     package var pricePerHourMicroUSD: Int64 = 0
     /// When the provider or the cloud ends the machines, in milliseconds since 1970; nil if they have no known end.

@@ -70,13 +70,15 @@ struct NodeLaunches: Sendable {
 
     mutating func buy(
         _ count: Int, _ offering: OfferingKey, of pool: String, for group: PodGroupKey? = nil, minCount: Int = 1,
-        replacing node: NodeName? = nil, needsEFA: Bool = false, _ view: PoolView
+        replacing node: NodeName? = nil, needsEFA: Bool = false, labels: [String: String] = [:],
+        plannedPods: [[PodKey]] = [], _ view: PoolView
     ) {
         var claim = LaunchClaim(
             token: self.nextToken(), pool: pool, offering: offering, count: count, group: group,
             sinceMillis: self.configuration.wallTime(at: view.now).millis)
         claim.minCount = minCount
         claim.replaces = node
+        claim.labels = view.templates.pool(named: pool)?.chosenLabels(in: labels) ?? [:]
         claim.needsEFA = needsEFA && view.templates.pool(named: pool)?.attachesEFAOnRequest ?? false
         claim.pricePerHourMicroUSD = view.templates.price(of: offering, in: pool) ?? 0
         // The machines of an order get their end when they arrive.
@@ -85,6 +87,7 @@ struct NodeLaunches: Sendable {
         if view.replacesLostMachines(pool) { claim.unrelatedMachines = self.unclaimed.unrelated[pool] }
         self.table[claim.token] = Launch(claim, view.now)
         self.table[claim.token]?.failsAsWhole = view.failsAsWhole(claim)
+        self.table[claim.token]?.plannedPods = plannedPods
         self.note(claim.token, isWanted: true)
     }
 
@@ -136,6 +139,7 @@ struct NodeLaunches: Sendable {
 
     mutating func noteSoldOut(_ claim: LaunchClaim, _ now: Instant) {
         guard claim.offering.capacityType == .spot else { return }
+        self.backoff.noteSoldOut(claim.offeringID, atSeconds: now.seconds)
         self.observeMarket(now)
         let before = self.market
         self.market.noteSoldOut(claim.offeringID, count: claim.minCount)

@@ -8,7 +8,11 @@ struct PoolBackoffs: Sendable {
     private let new: LaunchBackoff
     private var byPool: [String: LaunchBackoff] = [:]
     private var shortages: [NodeOffering.ID: (count: Int, untilSeconds: Int64)] = [:]
+    /// Until when each spot offering counts as sold out.
+    private var soldOutEnds: [NodeOffering.ID: Int64] = [:]
 
+    /// So many sold-out spot offerings of a pool stand for its more expensive ones too.
+    private static let soldOutLimit: Int = 4
     /// How long Berth asks for fewer spot machines than an offering has just refused.
     private static let shortageSeconds: Int64 = 300
 
@@ -49,6 +53,28 @@ struct PoolBackoffs: Sendable {
     /// Offerings whose last machine did not start. Other offerings are tried first.
     func broken(atSeconds now: Int64) -> Set<NodeOffering.ID> {
         self.offerings { $0.setbacks.broken(atSeconds: now) }
+    }
+
+    mutating func noteSoldOut(_ offering: NodeOffering.ID, atSeconds now: Int64) {
+        self.soldOutEnds[offering] = now + Self.shortageSeconds
+    }
+
+    /// The spot offerings that are the last choice for waiting pods, because a pool of several types was refused several
+    /// times in the last minutes. Asking for each in turn would take minutes. The other zones of the cheapest refused type
+    /// are still asked first.
+    func probablySoldOut(in pools: [NodePool], atSeconds now: Int64) -> Set<NodeOffering.ID> {
+        guard self.soldOutEnds.values.count(where: { $0 > now }) >= Self.soldOutLimit else { return [] }
+        return pools.reduce(into: []) { found, pool in
+            let refused = pool.offerings.filter { self.soldOutEnds[$0.id] ?? .min > now }
+            guard refused.count >= Self.soldOutLimit,
+                let cheapest = refused.min(by: { $0.pricePerHourMicroUSD < $1.pricePerHourMicroUSD })
+            else { return }
+            let others = pool.offerings.filter {
+                $0.key.capacityType == .spot && $0.key.instanceType != cheapest.key.instanceType
+                    && $0.pricePerHourMicroUSD >= cheapest.pricePerHourMicroUSD
+            }
+            if !others.isEmpty { found.formUnion((refused + others).map(\.id)) }
+        }
     }
 
     /// Notes that the offering lacks this many machines. Smaller launches may still succeed.

@@ -56,14 +56,18 @@ struct PoolMinimums {
             !blocked.contains($0.key) && $0.template.slice == nil && pool.availableCount(of: $0) > 0
                 && $0.endSeconds ?? .max > view.wallSeconds + 2 * view.configuration.joinMillis / 1000
         }
+        let soldOut = view.launches.backoff.probablySoldOut(in: [pool], atSeconds: view.now.seconds)
         let sound = all.filter { !broken.contains($0.key) }
-        let open = sound.isEmpty ? all : sound
+        let open = [sound.filter { !soldOut.contains($0.id) }, sound].first { !$0.isEmpty } ?? all
         let costs = open.map { view.configuration.interruptions.expectedCostPerHour($0, count: 1, together: false) }
         guard let cheapest = zip(open, costs).min(by: { $0.1 < $1.1 })?.0 else { return nil }
         let count = min(count, pool.availableCount(of: cheapest))
         var purchase = Purchase(cheapest, of: pool, nodeCount: count, view.configuration.interruptions)
         purchase.deviceCount = cheapest.deviceCount
         purchase.isPriceEstimated = cheapest.isPriceEstimated
+        let onDemand = OfferingKey(
+            instanceType: cheapest.key.instanceType, zone: cheapest.key.zone, capacityType: .onDemand)
+        purchase.isOnDemandPriceEstimated = pool.offerings.contains { $0.key == onDemand && $0.isPriceEstimated }
         // Use the configured pool: in `countedPools`, `minNodes` is the minimum that applies now.
         purchase.keptHoursPerWeek = view.templates.pool(named: pool.name)?
             .keptHoursPerWeek(ofNewest: count, atSeconds: view.wallSeconds)

@@ -125,8 +125,8 @@ struct Purchasing: Sendable {
         }
     }
 
-    /// Plans purchases for the pending pods. Offerings whose last machine did not start are used only if more pods then
-    /// get a node.
+    /// Plans purchases for the pending pods. Spot offerings that are probably sold out, and after them offerings whose
+    /// last machine did not start, are used only if more pods then get a node.
     ///
     /// While a gang needs replacement nodes, one reclaimed machine does not put its offering in back-off, so that the
     /// replacement can be in the same zone.
@@ -136,10 +136,15 @@ struct Purchasing: Sendable {
         let completesGangs = view.interrupted.answers.values.contains { $0 != .shrink }
         let blocked = view.launches.backoff.blocked(atSeconds: view.now.seconds, forgivesFirst: completesGangs)
         let broken = view.launches.backoff.broken(atSeconds: view.now.seconds)
-        let careful = try self.planPurchases(for: ahead, future, blocked: blocked.union(broken), view)
-        guard !careful.unserved.isEmpty, !broken.isSubset(of: blocked) else { return careful }
-        let all = try self.planPurchases(for: ahead, future, blocked: blocked, view)
-        return all.unserved.count < careful.unserved.count ? all : careful
+        var avoided = blocked.union(broken)
+            .union(view.launches.backoff.probablySoldOut(in: view.templates.pools, atSeconds: view.now.seconds))
+        var best = try self.planPurchases(for: ahead, future, blocked: avoided, view)
+        for fewer in [blocked.union(broken), blocked] where fewer != avoided && !best.unserved.isEmpty {
+            avoided = fewer
+            let purchases = try self.planPurchases(for: ahead, future, blocked: fewer, view)
+            if purchases.unserved.count < best.unserved.count { best = purchases }
+        }
+        return best
     }
 
     // MARK: Nodes without a workload
@@ -260,7 +265,7 @@ struct Purchasing: Sendable {
             guard let shown = unused.keys.min() else { continue }
             var nodes = Dictionary(future.snapshot.nodes.map { ($0.name, $0) }) { $1 }
             for (name, token) in unused {
-                nodes[name] = view.templates.declaredNode(purchase.offering, in: purchase.pool, name, token)
+                nodes[name] = view.launches[token].flatMap { view.templates.declaredNode(of: $0.claim, as: name) }
             }
             // Leave out the DaemonSet and static pods of these nodes, because those pods may be using up the capacity.
             let others = future.snapshot.pods.filter { pod in pod.node.map { unused[$0] == nil } ?? true }

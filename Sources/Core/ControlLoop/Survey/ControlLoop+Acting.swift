@@ -60,11 +60,15 @@ extension ControlLoop {
         case .buy(let purchase, let minCount):
             self.launches.buy(
                 purchase.nodeCount, purchase.offering, of: purchase.pool, for: purchase.group, minCount: minCount,
-                needsEFA: purchase.pods.contains { self.pods[$0]?.state.needsEFA ?? false }, self.poolView)
+                needsEFA: purchase.pods.contains { self.pods[$0]?.state.needsEFA ?? false }, labels: purchase.labels,
+                plannedPods: purchase.podsByNode,
+                self.poolView)
         case .buyReplacement(let node, let offering, let count):
             self.launches.buy(
                 count.upperBound, offering.key, of: offering.pool, minCount: count.lowerBound, replacing: node,
-                needsEFA: self.pods(on: node).contains(where: \.state.needsEFA), self.poolView)
+                needsEFA: self.pods(on: node).contains(where: \.state.needsEFA),
+                labels: self.nodes[node]?.labels ?? [:],
+                self.poolView)
         case .replace(let nodes, let places):
             self.holdPlaces(places, forPodsEvictedAt: self.now + InterruptedNodes.Notice.replacementMillis)
             self.perform(self.interruptions.replace(nodes, self.view))

@@ -44,7 +44,7 @@ struct FutureCluster {
             for name in Self.missingNames(launch, view) {
                 guard
                     let node = view.templates.pool(named: launch.claim.pool)?.expectedNode(
-                        launch.claim.offering, as: name, launch: launch.claim.token)
+                        launch.claim.offering, as: name, launch: launch.claim.token, labels: launch.claim.labels)
                 else { continue }
                 nodes[name] = node
                 self.tokens[name] = launch.claim.token
@@ -65,6 +65,25 @@ struct FutureCluster {
         }
         self.snapshot = ClusterSnapshot(
             nodes: Array(nodes.values), pods: pods, groups: snapshot.groups, topology: snapshot.topology)
+    }
+
+    /// The snapshot in which each pod first tries the node that was bought for it; nil if no such pod is pending.
+    func followingPurchases(_ view: ClusterView) -> ClusterSnapshot? {
+        var (pods, isChanged) = (self.snapshot.pods, false)
+        for (token, nodes) in Dictionary(grouping: self.tokens.keys, by: { self.tokens[$0] ?? "" }).sorted(by: {
+            $0.key < $1.key
+        }) {
+            let lots = (view.launches[token]?.plannedPods ?? []).map { keys in
+                keys.compactMap(self.snapshot.podIndex).filter { self.snapshot.pods[$0].node == nil }
+            }
+            for (node, lot) in zip(nodes.sorted(), lots.filter { !$0.isEmpty }) {
+                for pod in lot { pods[pod].nominatedNode = node }
+                isChanged = true
+            }
+        }
+        guard isChanged else { return nil }
+        return ClusterSnapshot(
+            nodes: self.snapshot.nodes, pods: pods, groups: self.snapshot.groups, topology: self.snapshot.topology)
     }
 
     /// A placeholder node name for each machine that has no node yet.

@@ -22,6 +22,11 @@ struct Outlook {
             let better = try planner.plan(open.snapshot)
             if better.pending.count < plan.pending.count { (future, plan) = (open, better) }
         }
+        // The planner may pack the bought nodes worse than their purchase did. A further node would then be bought.
+        if !plan.pending.isEmpty, let guided = future.followingPurchases(view) {
+            let better = try planner.plan(guided)
+            if better.pending.count < plan.pending.count { plan = better }
+        }
         self.future = future
         self.plan = plan
         self.usedNodes = Set(plan.assignments.map(\.node))

@@ -20,6 +20,12 @@ extension ClusterView {
     func startingNodes(_ snapshot: ClusterSnapshot) -> [NodeName: StartingNode] {
         var found: [NodeName: (offering: NodeOffering, node: StartingNode)] = [:]
         var claimed: Set<NodeName> = []
+        // Only clusters with security groups for pods add this resource, shortly after a node has joined.
+        lazy var needsInterfaces = snapshot.pods.contains { $0.node == nil && $0.requests[.podENI] > 0 }
+        func isIncomplete(_ node: NodeState, _ offering: NodeOffering) -> Bool {
+            self.templates.isIncomplete(node, offering)
+                || offering.template.allocatable[.podENI] > 0 && node.allocatable[.podENI] == 0 && needsInterfaces
+        }
         for launch in self.launches.all {
             let (claim, until) = (launch.claim, self.launches.joinDeadline(launch))
             let offering = self.templates.offering(claim.offering, in: claim.pool)
@@ -31,7 +37,7 @@ extension ClusterView {
                 guard node.health.state != .unreachable else { continue }
                 let isExpected = machine.phase == .expected
                 let mayStart = self.now < until && self.scaleDowns[node.name] == nil
-                guard isExpected || mayStart && self.templates.isIncomplete(node, offering) else { continue }
+                guard isExpected || mayStart && isIncomplete(node, offering) else { continue }
                 found[node.name] = (
                     offering, StartingNode(state: node, token: isExpected ? claim.token : nil, untilMillis: until)
                 )
@@ -156,6 +162,7 @@ extension NodeState {
             self.devicePools.append(pool)
         }
         self.reservedPorts = template.reservedPorts
+        self.volumeLimits = self.volumeLimits.filter { $0.value > 0 }
         self.isSpot = template.isSpot
         if let expected = template.claimableDevices, !self.publishes(expected) { self.claimableDevices = expected }
         guard hasAmounts else { return }

@@ -54,11 +54,12 @@ extension PoolTemplates {
         return shortfall
     }
 
-    /// Whether a ready node reports a fault, still lacks expected labels, or has all its devices but also a
+    /// Whether a ready node reports a fault, still lacks expected labels or a CSI driver, or has all its devices but also a
     /// start-up taint. Some node agents add these only after the node has been usable for a moment.
     func isIncomplete(_ node: NodeState, _ offering: NodeOffering) -> Bool {
         if node.isDown { return false }
         return node.closingReport != nil || offering.template.labels.contains { node.labels[$0.key] == nil }
+            || node.volumeLimits.values.contains(0)
             || self.hasDevices(node, offering.key, in: offering.pool)
                 && !self.isUsable(node, offering.key, in: offering.pool)
     }

@@ -115,8 +115,9 @@ struct PoolTemplates: Sendable {
     func text(of pool: String) -> String { self.texts[pool] ?? "" }
 
     /// The expected node according to the settings and the catalogue alone, without corrections from existing nodes.
-    func declaredNode(_ key: OfferingKey, in pool: String, _ name: NodeName, _ launch: String) -> NodeState? {
-        self.declared.first { $0.name == pool }?.expectedNode(key, as: name, launch: launch)
+    func declaredNode(of claim: LaunchClaim, as name: NodeName) -> NodeState? {
+        self.declared.first { $0.name == claim.pool }?
+            .expectedNode(claim.offering, as: name, launch: claim.token, labels: claim.labels)
     }
 
     /// The known node that predicts a new one of the offering best.
@@ -178,6 +179,7 @@ struct PoolTemplates: Sendable {
                 missingOn: peer, pool, isCurrent: peer.template == self.text(of: pool.name),
                 isSameType: !sameType.isEmpty, presentOn: peers)
         }
+        for label in pool.openLabels { offering.template.labels[label.key] = nil }
         var owned = pool.daemons(on: offering.template).reduce(into: OwnedPods()) { $0.add($1) }
         // While the newest node starts, it may lack pods that nodes in other zones have.
         for node in likes where like?.isSettled == false || node == like { owned.formMaximum(node.owned) }
