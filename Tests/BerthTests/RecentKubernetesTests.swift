@@ -27,6 +27,33 @@ struct RecentKubernetesTests {
     }
 
     @Test(
+        "from 1.37 the pods of a PodGroup need its priority",
+        arguments: [("v1beta1", 0, false), ("v1beta1", 7, true), ("v1alpha2", 0, true)])
+    func groupPriority(version: String, priority: Int, starts: Bool) {
+        let group = Plan.object(
+            "scheduling.k8s.io/\(version)/PodGroup", "g", "priority: 7, schedulingPolicy: {gang: {minCount: 1}}")
+        let pod = Plan.pod("p", on: nil, gpus: 1, spec: "priority: \(priority), schedulingGroup: {podGroupName: g},")
+        let plan = Plan([Plan.node("a"), group, pod])
+        #expect(plan.placed.isEmpty != starts && plan.table.contains("as in PodGroup g") != starts, "\(plan.table)")
+    }
+
+    @Test(
+        "a CSI driver may keep its pods off nodes that lack it",
+        arguments: [(true, "", false), (true, "{name: fs, nodeID: a}", true), (false, "", true), (true, nil, true)]
+            as [(Bool, String?, Bool)])
+    func missingDriver(isRequired: Bool, drivers: String?, starts: Bool) {
+        let objects = [
+            Plan.node("a"), drivers.map { Plan.object("storage.k8s.io/v1/CSINode", "a", "drivers: [\($0)]") },
+            Plan.object("storage.k8s.io/v1/CSIDriver", "fs", "preventPodSchedulingIfMissing: \(isRequired)"),
+            Plan.object("v1/PersistentVolume", "v", "csi: {driver: fs, volumeHandle: h}"),
+            Plan.object("v1/PersistentVolumeClaim", "c", "volumeName: v"),
+            Plan.pod("p", on: nil, gpus: 1, spec: "volumes: [{name: v, persistentVolumeClaim: {claimName: c}}],"),
+        ]
+        let plan = Plan(objects.compactMap(\.self))
+        #expect(plan.placed.isEmpty != starts && plan.table.contains("fs does not run") != starts, "\(plan.table)")
+    }
+
+    @Test(
         "a planned node declares the features of the cluster's nodes",
         arguments: [("RestartAllContainersOnContainerExits", 1), ("", 0)])
     func declaredFeatures(feature: String, purchases: Int) {

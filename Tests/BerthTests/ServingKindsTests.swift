@@ -224,11 +224,11 @@ struct ServingKindsTests {
         #expect(Plan([Plan.node("a"), Self.group("schedulingPolicy: {basic: {}}")] + pods).pending.count == 2)
     }
 
-    @Test("a group's priority replaces that of its pods")
+    @Test("a group's priority replaces that of the pods that Berth binds")
     func priority() {
         let plan = Plan([
             Plan.node("a"), Self.group("priority: 9, schedulingPolicy: {gang: {minCount: 1}}"),
-            Plan.pod("member", on: nil, gpus: 8, spec: Self.member),
+            Plan.pod("member", on: nil, gpus: 8, spec: "schedulerName: berth, " + Self.member),
             Plan.pod("other", on: nil, gpus: 8, spec: "priority: 5,"),
         ])
         #expect(plan.placed == ["member": "a"])

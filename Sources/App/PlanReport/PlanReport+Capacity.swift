@@ -4,6 +4,9 @@ extension UnservedPod {
     /// Why no node is bought for the pod, as a sentence without a full stop; nil if the reason is not a limit or a
     /// shortage.
     var obstacle: String? {
+        if let member = self.blockingMember {
+            return "No node is bought for it: member \(member.name) fits no node, and no machine of any pool"
+        }
         switch self.reason {
         case .offeringsExhausted: break
         case .spendLimitReached: return "No node is bought for it: \(self.spendObstacle ?? "")"

@@ -110,7 +110,7 @@ extension PlanReport {
             lines += evidence.bestNodeReasons.map { "  \(self.reasons.sentence(for: $0))" }
         }
         lines += self.domainTable(evidence)
-        if let holders = self.idleText(for: pending) { lines += ["", "In its way", "  \(holders)"] }
+        if let holders = self.holderText(for: pending) { lines += ["", "In its way", "  \(holders)"] }
         if let node = self.startingNodes[pending.pod] {
             lines += ["", "\(style.good("Planned on a node that is starting")): \(node)"]
         } else if let node = self.newNodes[pending.pod] {

@@ -5,7 +5,7 @@ extension PlanReport {
     private struct Answer: Hashable {
         var reason: ReasonCode
         var message: String
-        var idleHolders: String?
+        var holders: String?
         /// Why no node is bought, or why one is although the fix needs none.
         var purchase: String?
         var fix: String?
@@ -68,7 +68,7 @@ extension PlanReport {
     private func answer(to pending: PendingPod) -> Answer {
         var answer = Answer(
             reason: pending.reason, message: self.message(for: pending),
-            idleHolders: self.idleText(for: pending),
+            holders: self.holderText(for: pending),
             purchase: self.whyNotBought(pending),
             fix: self.wayOut(of: pending), makesRoomForOne: pending.fix?.makesRoom ?? false,
             waitsForTurn: self.waitsForTurn(pending.pod))
@@ -113,7 +113,7 @@ extension PlanReport {
             } else {
                 lines.append("  \(who)  \(reason)")
             }
-            if let holders = answer.idleHolders { lines.append("      " + style.quiet("in its way: ") + holders) }
+            if let holders = answer.holders { lines.append("      " + style.quiet("in its way: ") + holders) }
             if let purchase = answer.purchase { lines.append("      " + purchase) }
             guard let fix = answer.fix, fix != shownFix else { continue }
             shownFix = fix

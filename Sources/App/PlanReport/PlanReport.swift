@@ -44,6 +44,7 @@ public struct PlanReport: Sendable {
     var isConfined = false
 
     let reasons: ReasonText
+    let holders: DeviceHolders
     /// For each waiting pod, the position of its workload in `plan.queue`.
     let queuePositions: [PodKey: Int]
     let reservedNodeByPod: [PodKey: NodeName]
@@ -55,6 +56,7 @@ public struct PlanReport: Sendable {
         self.snapshot = snapshot
         self.ignoredObjects = ignoredObjects
         self.reasons = ReasonText(snapshot: snapshot, pending: plan.pending, reservations: plan.reservations)
+        self.holders = DeviceHolders(snapshot, pending: plan.pending)
         self.queuePositions = Dictionary(
             plan.queue.indices.flatMap { entry in plan.queue[entry].pods.map { ($0, entry) } }
         ) { $1 }

@@ -15,6 +15,7 @@ extension ReasonText {
         case .insufficientGPUs:
             self.containers(of: pending, \.isAccelerator) + self.silentMachine(pending) + self.claimableOnly(pending)
                 + self.coresOfChip(pending)
+        case .insufficientResource: self.emptyResource(pending)
         case .insufficientCPU: self.containers(of: pending) { $0 == .cpu } + self.deferredResize(pending)
         case .insufficientMemory: self.containers(of: pending) { $0 == .memory } + self.deferredResize(pending)
         case .volumeInUse: self.claimsWithoutVolumes(pending)
@@ -64,7 +65,9 @@ extension ReasonText {
     private func silentMachine(_ pending: PendingPod) -> String {
         let wanted = self.pod(pending)?.deviceRequests.map(\.resource) ?? []
         let silent = self.silentNodes.filter { $0.unreportedDevices.map(wanted.contains) ?? false }
-        guard let first = silent.first, let resource = first.unreportedDevices else { return "" }
+        guard let first = silent.first, let resource = first.unreportedDevices else {
+            return self.emptyResource(pending)
+        }
         if first.labels["nvidia.com/gpu.product"]?.hasSuffix("-MIG-INVALID") ?? false {
             return
                 "; \(first.name) offers none of its GPUs: their MIG layouts differ, and the device plugin's MIG strategy "
@@ -75,11 +78,27 @@ extension ReasonText {
             + "check the driver and the device plugin there"
     }
 
-    /// A hint for a cluster in which nothing shows an accelerator: no resource, no label and no DRA driver.
-    func missingPlugin(_ pending: PendingPod) -> String {
-        guard pending.reason == .insufficientGPUs, self.silentNodes.isEmpty, self.nodeByDriver.isEmpty,
-            !self.largestAllocatable.keys.contains(where: \.isAccelerator)
+    /// A hint for a requested resource that a node lists with the amount 0.
+    private func emptyResource(_ pending: PendingPod) -> String {
+        let lacking = pending.evidence.shortfalls.map(\.resource).filter { Self.code(of: $0) == pending.reason }
+        guard let resource = lacking.first(where: { self.nodesByEmptyResource[$0] != nil }),
+            let nodes = self.nodesByEmptyResource[resource], let first = nodes.first
         else { return "" }
+        let others = nodes.count > 1 ? " and \(AmountText.count(nodes.count - 1, "more node")) list" : " lists"
+        return "; \(first)\(others) 0 \(resource): check the driver and the device plugin there"
+    }
+
+    /// A hint for a cluster in which nothing shows the requested kind of device: no resource, no label and no DRA driver.
+    func missingPlugin(_ pending: PendingPod) -> String {
+        let offered = self.largestAllocatable.keys
+        let isMissing =
+            pending.reason == .insufficientResource
+            ? pending.evidence.shortfalls.contains { lack in
+                lack.resource.isExtended && !offered.contains { $0.hasVendor(of: lack.resource) }
+            }
+            : pending.reason == .insufficientGPUs && self.silentNodes.isEmpty && self.nodeByDriver.isEmpty
+                && !offered.contains(where: \.isAccelerator)
+        guard isMissing, self.emptyResource(pending).isEmpty else { return "" }
         return "; if a node has such a device, check its driver and its device plugin"
     }
 

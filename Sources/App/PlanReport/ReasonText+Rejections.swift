@@ -35,6 +35,8 @@ extension ReasonText {
         case .volumeInUse(let volume): return "\(volume) is used by another pod and cannot be shared"
         case .noFreeVolume(let storageClass):
             return "the node reaches too few free volumes of storage class \(storageClass) for the pod's claims"
+        case .tooManyVolumes(let driver, _, _, 0):
+            return "CSI driver \(driver) does not run on the node, or attaches no volumes there"
         case .tooManyVolumes(let driver, let requested, let free, let limit):
             return "too many volumes of CSI driver \(driver): requested \(requested), free \(free), "
                 + "the node can attach \(limit)"

@@ -12,6 +12,8 @@ struct ReasonText: Sendable {
     let podsByNode: [NodeName: [Int]]
     /// Nodes whose device plugin does not report their devices.
     let silentNodes: [NodeState]
+    /// For each of the nodes' `emptyResources`, those nodes.
+    private(set) var nodesByEmptyResource: [ResourceName: [NodeName]] = [:]
     /// Nodes with accelerators that are not healthy.
     let unhealthyNodes: [NodeState]
     let nodesOnProbation: [NodeState]
@@ -71,6 +73,7 @@ struct ReasonText: Sendable {
                     self.nodesByLabel[key, default: [:]][value, default: []].append(node.name)
                 }
             }
+            for resource in node.emptyResources { self.nodesByEmptyResource[resource, default: []].append(node.name) }
             for taint in Set(node.taints) { self.nodeCountByTaint[taint, default: 0] += 1 }
             for device in node.claimableDevices?.devices ?? []
             where self.nodeByDriver[device.driver] == nil && device.isAccelerator {

@@ -48,5 +48,17 @@ extension PlanReport {
             saving: SpotRule(pools: settings.pools, interruptions: settings.interruptions).savingWithCheckpoints)
         var saving = OnlyReplicaSaving(in: published.snapshot, pools: settings.pools, anchors: published.anchors)
         self.reviewServices { saving.perHour(leaving: $0) }
+        self.extendNewNodesToGangs()
+    }
+
+    /// A member that fits on an existing node waits for its gang's new nodes, and needs no node of its own.
+    private mutating func extendNewNodesToGangs() {
+        guard !self.newNodes.isEmpty else { return }
+        for (gang, members) in Dictionary(grouping: self.plan.pending, by: \.group) where gang != nil {
+            guard let offering = members.compactMap({ self.newNodes[$0.pod] }).first else { continue }
+            for pod in members.map(\.pod) where self.newNodes[pod] == nil && self.purchases?.unserved(pod) == nil {
+                self.newNodes[pod] = offering
+            }
+        }
     }
 }

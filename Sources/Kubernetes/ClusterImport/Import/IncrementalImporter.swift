@@ -21,6 +21,9 @@ public final class IncrementalImporter {
     private let health: HealthImport
     private(set) var declaredTopology = DeclaredTopology()
     private var mustReadDeclaredTopology = false
+    /// See `NodeImport.requiredDrivers`.
+    private var requiredDrivers: [String] = []
+    private var mustReadDrivers: Bool = false
     private var offers: DeviceOffers
     /// Sorted.
     private(set) var budgets: [DisruptionBudget] = []
@@ -157,6 +160,7 @@ public final class IncrementalImporter {
         if key.kind == .pod { return self.putPod(object, key) }
         if key.kind.subject == .queues { return }
         if key.kind.subject == .topology { self.mustReadDeclaredTopology = true }
+        if key.kind == .csiDriver || key.kind == .csiNode { self.mustReadDrivers = true }
         let dependencies = self.objects.put(object, key)
         var found = self.objects.findings(about: key)
         if let object, key.kind.workload != nil {
@@ -232,7 +236,7 @@ public final class IncrementalImporter {
         var names = self.staleNodes
         self.staleNodes = []
         let mustCountAllNodes = self.readDeclaredTopology()
-        if mustCountAllNodes { names.formUnion(self.objects.nodeNames) }
+        if self.readRequiredDrivers() || mustCountAllNodes { names.formUnion(self.objects.nodeNames) }
         let deviceRevision = self.devices.revision
         names.formUnion(self.devices.refresh() ?? Set(self.objects.nodeNames))
         if self.devices.revision != deviceRevision { self.surroundings = nil }
@@ -256,7 +260,8 @@ public final class IncrementalImporter {
         }
         let nodeImport = NodeImport(
             topology: topology, declared: self.declaredTopology, rules: DeviceRules(self.configuration),
-            health: self.health, objects: self.objects, devices: self.devices, pod: self.existingPod)
+            health: self.health, objects: self.objects, devices: self.devices, requiredDrivers: self.requiredDrivers,
+            pod: self.existingPod)
         for name in names {
             let wire: Node? = self.objects.read(.node, "", name)
             let (known, node) = (self.objects.node(name), wire.map(nodeImport.node))
@@ -274,6 +279,16 @@ public final class IncrementalImporter {
         if let dependency = self.objects.put(self.offers.summary) {
             self.markDependentsStale(of: dependency)
         }
+    }
+
+    /// An export without CSINodes does not show where the drivers run, so none is required then.
+    ///
+    /// - Returns: Whether the required drivers changed.
+    private func readRequiredDrivers() -> Bool {
+        guard exchange(&self.mustReadDrivers, with: false) else { return false }
+        let drivers: [CSIDriver] = self.objects.saysNothing(about: .csiNode) ? [] : self.objects.all(.csiDriver)
+        let names = drivers.filter(\.isRequiredOnNode).map(\.metadata.name)
+        return exchange(&self.requiredDrivers, with: names) != names
     }
 
     /// - Returns: Whether the declared topology changed. The nodes' labels then have to be counted again.

@@ -34,6 +34,8 @@ struct NodeImport {
     /// Contains the objects that are named like the node: its CSINode and its NodeResourceTopology.
     let objects: ObjectDirectory
     let devices: DeviceCatalog
+    /// The CSI drivers whose volumes a node can use only if its CSINode lists them.
+    let requiredDrivers: [String]
     /// Finds any pod by namespace and name.
     let pod: (String, String) -> Pod?
 
@@ -55,6 +57,9 @@ struct NodeImport {
             nvlinkDomain: self.topology.nvlinkDomain(of: labels), providerID: node.providerID)
         let drivers: CSINode? = self.objects.read(.csiNode, "", node.metadata.name)
         state.volumeLimits = drivers?.volumeLimits.mapValues { Int(clamping: $0) } ?? [:]
+        for name in self.requiredDrivers where drivers?.driverNames.contains(name) != true {
+            state.volumeLimits[name] = 0
+        }
         state.declaredFeatures = Set(node.declaredFeatures)
         let zones: NodeResourceTopology? = self.objects.read(.nodeResourceTopology, "", node.metadata.name)
         state.numa = zones.flatMap { NUMALayout($0, problems: &problems) }
@@ -64,6 +69,7 @@ struct NodeImport {
         } else if !allocatable.entries.contains(where: \.name.isAccelerator) {
             state.unreportedDevices = Self.silentResource(of: node, labels: labels)
         }
+        if state.claimableDevices == nil { state.emptyResources = Self.emptyResources(of: node, allocatable) }
         state.healthFacts.reports = self.health.reports(of: node, unreported: state.unreportedDevices)
         state.healthFacts.bootID = node.bootID
         state.refusesDisruption = DisruptionMarks.protectNode(node.metadata.annotations)
@@ -94,6 +100,12 @@ struct NodeImport {
         }
         return node.lostResources.map { ResourceName($0) }.first(where: \.isAccelerator)
             ?? listed.first { resource in labels.keys.contains { domain($0).hasSuffix(domain(resource.rawValue)) } }
+    }
+
+    private static func emptyResources(of node: Node, _ allocatable: ResourceAmounts) -> [ResourceName] {
+        node.allocatable.compactMap { $1.isZero ? ResourceName($0) : nil }.filter { resource in
+            resource.isExtended && !allocatable.entries.contains { $0.name.hasVendor(of: resource) }
+        }.sorted()
     }
 
     /// When Kubernetes marked the node not ready or unreachable, according to its taints.

@@ -3,16 +3,16 @@ public struct CSINode: Hashable, Sendable, ObjectReadable {
     public var metadata: ObjectMeta
     /// How many volumes of each driver the node can attach at the same time. Drivers without a limit are left out.
     public var volumeLimits: [String: Int64]
+    package var driverNames: Set<String> = []
 
     public init?(reading fields: ObjectReader) {
         guard let metadata = fields.namedMetadata() else { return nil }
         self.metadata = metadata
         self.volumeLimits = [:]
         for driver in fields.object("spec")?.objects("drivers") ?? [] {
-            guard let name = driver.requiredString("name"),
-                let count = driver.object("allocatable")?.integer("count", in: 0...Int64(Int32.max))
-            else { continue }
-            self.volumeLimits[name] = count
+            guard let name = driver.requiredString("name") else { continue }
+            self.driverNames.insert(name)
+            self.volumeLimits[name] = driver.object("allocatable")?.integer("count", in: 0...Int64(Int32.max))
         }
     }
 }
@@ -23,11 +23,14 @@ public struct CSIDriver: Hashable, Sendable, ObjectReadable {
     /// Whether the driver publishes `CSIStorageCapacity` objects. Volumes are then only provisioned where these objects
     /// report enough capacity.
     public var publishesCapacity: Bool
+    /// Whether kube-scheduler keeps pods with the driver's volumes off nodes on which the driver does not run.
+    package var isRequiredOnNode: Bool
 
     public init?(reading fields: ObjectReader) {
         guard let metadata = fields.namedMetadata() else { return nil }
         self.metadata = metadata
         self.publishesCapacity = fields.object("spec")?.boolean("storageCapacity") ?? false
+        self.isRequiredOnNode = fields.object("spec")?.boolean("preventPodSchedulingIfMissing") ?? false
     }
 }
 

@@ -111,4 +111,19 @@ extension ObjectDirectory {
         spec.preemptionPolicy = group.preemptionPolicy ?? spec.preemptionPolicy
         return spec
     }
+
+    /// From Kubernetes 1.37, kube-scheduler refuses a PodGroup whose pods have another priority. 1.36 serves `v1alpha2`.
+    func priorityConflict(of pod: Pod) -> Problem? {
+        guard pod.spec.nodeName == nil, pod.spec.schedulerName != BerthConfiguration.bindingSchedulerName,
+            let name = pod.spec.schedulingGroupName?.nonEmpty,
+            let group = self.entry(.kubernetesPodGroup, pod.metadata.planNamespace, name)?.object,
+            !group.apiVersion.hasSuffix("/v1alpha2")
+        else { return nil }
+        let (own, wanted) = (self.priorities.answer(for: pod.spec), self.priorities.answer(for: self.prioritized(pod)))
+        guard own.problem == nil, wanted.problem == nil, own.priority != wanted.priority else { return nil }
+        return .error(
+            "spec.priorityClassName", found: "priority \(own.priority)",
+            expected:
+                "\(wanted.priority), as in PodGroup \(name): kube-scheduler refuses a group whose pods differ from it")
+    }
 }
