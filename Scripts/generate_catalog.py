@@ -56,6 +56,8 @@ def aws_machines(reference: str) -> dict[str, Machine]:
         extras = {key: value for key, value in facts.items() if key not in DERIVED}
         if cores := cells.get("aws.amazon.com/neuroncore"):
             extras["neuroncores"] = cores
+        if interfaces := cells.get("vpc.amazonaws.com/pod-eni"):
+            extras["pod-eni"] = interfaces
         name = section.split("`")[0]
         machines[name] = {
             "cloud": "aws",
@@ -104,6 +106,10 @@ def rows(aws: Path, azure: Path) -> list[str]:
     azure_table = show(azure, "pkg/providers/pricing/zz_generated.pricing.go")
     listed = prices(aws_table) | azure_prices(azure_table)
     dates = [f"date aws {date(aws_table)}", f"date azure {date(azure_table)}", f"date gcp {GOOGLE_DATE}"]
+    # The reference drops a type when AWS stops selling it, but the table of prices keeps it.
+    for name, machine in machines.items():
+        if machine["cloud"] == "aws" and "facts" not in machine and name in listed:
+            machine["facts"] = "retired=true"
     # A type that Karpenter's reference no longer has keeps only its spot figures in the base file.
     return dates + sorted(row(machine, listed) for machine in machines.values() if "cpus" in machine)
 

@@ -29,8 +29,8 @@ struct PurchasesTests {
     @Test("the table has the nodes, their price and the monthly cost")
     func table() {
         let text = self.plan("pools-spot.yaml", .table).standardOutput
-        #expect(text.contains("1      p4d.24xlarge   us-east-1a  spot           8.00      21.96      1 pod"))
-        #expect(text.contains("$1386.68 per month at 40.0 hours a week, on demand $3805.99"))
+        #expect(text.contains("1      p4d.24xlarge   us-east-1a  spot           ~8.00     21.96      1 pod"))
+        #expect(text.contains("~$1386.68 per month at 40.0 hours a week, on demand $3805.99"))
     }
 
     @Test("the explanation of a pod names the node that is bought for it, or why there is none")

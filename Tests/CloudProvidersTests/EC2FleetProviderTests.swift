@@ -69,6 +69,19 @@ struct EC2FleetProviderTests {
         #expect(!form.contains("OnDemandOptions"))
     }
 
+    @Test("a fleet for an interruptible reservation asks for reserved capacity")
+    func interruptible() async throws {
+        let world = ScriptedWorld([self.fleet(["i-2", "i-1"])])
+        var reservation = CapacityReservation(instanceType: "p4d.24xlarge", zone: "us-east-1a")
+        (reservation.isInterruptible, reservation.launchTemplateID) = (true, "lt-lent")
+        var request = self.request
+        request.offering = OfferingKey(instanceType: "p4d.24xlarge", zone: "us-east-1a", capacityType: .reserved)
+        _ = try await self.provider(world, reservations: [reservation]).grow(request)
+        let form = try #require(await world.transport.forms.first)
+        #expect(form.contains("DefaultTargetCapacityType=reserved-capacity") && !form.contains("OnDemandOptions"))
+        #expect(form.contains("ReservedCapacityOptions.ReservationType.1=interruptible-capacity-reservation"))
+    }
+
     @Test("if some machines are useful, the fleet may be smaller, and its machines stay")
     func part() async throws {
         let world = ScriptedWorld([self.fleet(["i-1"], errors: ["InsufficientInstanceCapacity"])])

@@ -186,6 +186,41 @@ struct NodePoolRuleTests {
         #expect(reserved.first?.template.labels["karpenter.k8s.aws/capacity-reservation-id"] == "cr-1")
     }
 
+    @Test("the nodes of a reservation say whether it is interruptible", arguments: [false, true])
+    func interruptible(isInterruptible: Bool) throws {
+        let key = "karpenter.k8s.aws/capacity-reservation-interruptible"
+        let nodeClass = self.nodeClass(
+            status: "capacityReservations: [{instanceType: p5.48xlarge, availabilityZone: us-east-1a, "
+                + "interruptible: \(isInterruptible)}]")
+        func values(_ requirement: String) throws -> [String] {
+            try self.offerings(self.objects(Self.p5 + requirement, more: [nodeClass])).compactMap {
+                $0.template.labels[key]
+            }
+        }
+        #expect(try values("") == [String(isInterruptible)])
+        #expect(try values(", {key: \(key), operator: NotIn, values: ['true']}") == (isInterruptible ? [] : ["false"]))
+    }
+
+    @Test("a retired type is bought only if the NodePool has such a node", arguments: [false, true])
+    func retired(hasNode: Bool) throws {
+        let nodes = hasNode ? [self.node("p3.8xlarge", "karpenter.sh/nodepool: gpu,", gpus: 4)] : []
+        let objects = self.objects(Self.p5.replacing("]", with: ", p3.8xlarge]"), more: nodes)
+        #expect(try self.pool(objects).instanceTypes.contains("p3.8xlarge") == hasNode)
+    }
+
+    @Test("a type needs an image of the node class")
+    func images() throws {
+        let requirements = """
+            {key: kubernetes.io/arch, operator: In, values: [amd64]},
+            {key: karpenter.k8s.aws/instance-gpu-count, operator: Exists}
+            """
+        let objects = self.objects(
+            Self.p5.replacing("]", with: ", g5g.xlarge, inf2.xlarge]"),
+            more: [self.nodeClass(status: "amis: [{id: a, requirements: [\(requirements)]}]")])
+        #expect(try self.pool(objects).instanceTypes == ["p5.48xlarge"])
+        #expect(FoundPool.yaml(FoundPool.all(in: objects)).contains("g5g.xlarge and inf2.xlarge: no image"))
+    }
+
     @Test("spot is cheaper than on demand even without an observed price", arguments: ["g6.xlarge", "g7e.12xlarge"])
     func spot(type: String) throws {
         let offerings = try self.offerings(self.objects(Self.p5.replacing("p5.48xlarge", with: type)))
@@ -195,7 +230,7 @@ struct NodePoolRuleTests {
 
     @Test(
         "a guessed price is marked as an estimate",
-        arguments: [("p5.48xlarge", []), ("g7e.12xlarge", [.spot]), ("p5e.48xlarge", [.spot, .onDemand])]
+        arguments: [("p5.48xlarge", [.spot]), ("g7e.12xlarge", [.spot]), ("p5e.48xlarge", [.spot, .onDemand])]
             as [(String, [CapacityType])])
     func guessedPrice(type: String, guessed: [CapacityType]) throws {
         let offerings = try self.offerings(self.objects(Self.p5.replacing("p5.48xlarge", with: type)))
@@ -204,15 +239,16 @@ struct NodePoolRuleTests {
 
     @Test(
         "a hand-written pool of NodeClaims has a guess for spot, unless it lists only other prices",
-        arguments: [("", [true, false]), ("on-demand", [false]), ("spot", [true, false])])
-    func handWrittenSpot(listed: String, estimated: [Bool]) {
+        arguments: [("", [.spot, .onDemand]), ("on-demand", [.onDemand]), ("spot", [.spot, .onDemand])]
+            as [(String, [CapacityType])])
+    func handWrittenSpot(listed: String, offered: [CapacityType]) {
         let price =
             listed.isEmpty ? "" : "{instanceType: g7e.12xlarge, capacityType: \(listed), zone: b, usdPerHour: 1}"
         let read = BerthConfiguration.read(
             "pools: [{name: p, instanceTypes: [g7e.12xlarge], zones: [a, b], prices: [\(price)], "
                 + "provider: {nodeClaims: {nodeClass: \(Self.aws)}}}]", file: "f")
         let pools = NodePoolBuilder(configuration: read.configuration, topology: Topology()).pools().pools
-        #expect(pools.flatMap(\.offerings).filter { $0.key.zone == "a" }.map(\.isPriceEstimated) == estimated)
+        #expect(pools.flatMap(\.offerings).filter { $0.key.zone == "a" }.map(\.key.capacityType) == offered)
     }
 
     @Test("an unreadable limit in dollars allows nothing", arguments: ["-1", "many", "1e300"])

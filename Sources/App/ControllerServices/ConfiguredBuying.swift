@@ -1,5 +1,6 @@
 import CloudProviders
 import ClusterImport
+import CommandIO
 import Controller
 import KubernetesClient
 import SchedulingModel
@@ -14,6 +15,8 @@ final class ConfiguredBuying: Sendable {
     /// The configuration from `berth.yaml`, without what the providers add. With `pools: auto`, it has the pools that
     /// were last discovered.
     private let written: Mutex<BerthConfiguration>
+    /// The last prices that Prometheus had.
+    private let prices: Mutex<KarpenterPrices>
     /// Whether setting up or querying a provider failed at startup.
     let hadProblems: Bool
 
@@ -41,9 +44,19 @@ final class ConfiguredBuying: Sendable {
         options.consolidationDelay = .seconds(settings.capacity.consolidateAfterSeconds)
         self.options = options
         let (completed, problems) = await providers.completing(settings)
+        let (prices, failure) = await KarpenterPrices.read(for: settings)
         settings = completed
-        self.hadProblems = !(providers.problems + problems).isEmpty
-        for problem in providers.problems + problems { journal.log(.warning, "capacity", [("problem", problem)]) }
+        prices.complete(&settings)
+        self.prices = Mutex(prices)
+        let all = providers.problems + problems + [failure].compactMap(\.self)
+        self.hadProblems = !all.isEmpty
+        for problem in all + Self.priceWarnings(settings) { journal.log(.warning, "capacity", [("problem", problem)]) }
+    }
+
+    static func priceWarnings(_ settings: BerthConfiguration) -> [String] {
+        let pools = NodePoolBuilder(configuration: settings, topology: Topology()).pools().pools
+        return [InputDoubt.estimatedPrices(in: pools), InputDoubt.noSpotPrice(in: pools, settings)]
+            .compactMap { $0?.message }
     }
 
     /// Sets up the providers again. `pools` replaces the current pools unless it is nil.
@@ -57,7 +70,11 @@ final class ConfiguredBuying: Sendable {
     }
 
     func completing(last: BerthConfiguration) async -> (configuration: BerthConfiguration, problems: [String]) {
-        await self.providers.now.completing(self.written.withLock { $0 }, last: last)
+        var (completed, problems) = await self.providers.now.completing(self.written.withLock { $0 }, last: last)
+        let (prices, failure) = await KarpenterPrices.read(for: completed)
+        if let failure { problems.append(failure) } else { self.prices.withLock { $0 = prices } }
+        self.prices.withLock { $0 }.complete(&completed)
+        return (completed, problems)
     }
 }
 
@@ -122,7 +139,13 @@ struct SupplyService: Service {
             let problems = self.buying.providers.now.problems + found
             hasProblems = !problems.isEmpty
             for problem in problems { self.journal.log(.warning, "capacity", [("problem", problem)]) }
-            if completed.pools != known.pools { await self.controller.use(completed.pools) }
+            if completed.pools != known.pools {
+                await self.controller.use(completed.pools)
+                let old = ConfiguredBuying.priceWarnings(known)
+                for warning in ConfiguredBuying.priceWarnings(completed) where !old.contains(warning) {
+                    self.journal.log(.warning, "capacity", [("problem", warning)])
+                }
+            }
             known = completed
         }
     }

@@ -62,10 +62,14 @@ package struct LivePlan {
         let (settings, problems) = await Self.completing(written, from: client)
         let warnings = problems.map { "warning: \($0)" }
         if self.run.request.isStrict, !warnings.isEmpty { return .failed(.badInput, warnings) }
-        var response = self.run.respond(
+        var run = self.run
+        let (prices, failure) = await KarpenterPrices.read(for: settings)
+        run.livePrices = prices
+        var response = run.respond(
             to: read.objects, findings + read.findings, settings,
             doubts: [InputDoubt.unusedSettings(findings)].compactMap(\.self), listed: read.listed)
-        response.standardError = SafeText.lines(warnings) + response.standardError
+        response.standardError =
+            SafeText.lines(warnings + (failure.map { ["warning: \($0)"] } ?? [])) + response.standardError
         return response
     }
 

@@ -55,6 +55,7 @@ package struct PlanRun: Sendable {
     }
 
     var request: Request
+    var livePrices: KarpenterPrices = KarpenterPrices()
     /// Called with a description at the start of each step.
     var progress: @Sendable (String) -> Void = { _ in }
 
@@ -134,12 +135,16 @@ package struct PlanRun: Sendable {
         var others = claims.isEmpty ? objects : objects.filter { LaunchClaimObject.claim($0) == nil }
         let records = ExportedRecords(among: objects, atSeconds: self.request.atSeconds)
         if others.contains(where: ExportedRecords.isRecord) { others.removeAll(where: ExportedRecords.isRecord) }
-        let found = settings.findsPools ? FoundPool.all(in: objects, settings) : []
+        var found = settings.findsPools ? FoundPool.all(in: objects, settings) : []
         let omissions = settings.findsPools ? FoundPool.omissions(in: objects, settings) : []
         var settings = settings
         if !found.isEmpty {
             settings.pools = found.map(\.settings)
             others.removeAll(where: FoundPool.isSource)
+        }
+        if !self.livePrices.isEmpty {
+            self.livePrices.complete(&settings)
+            for index in found.indices { found[index].dropPriceNotes() }
         }
         var cluster = ClusterImporter(configuration: settings).importCluster(others, listed: listed)
         let steps = RolloutSteps(cluster.snapshot, cluster.rollouts)
@@ -244,9 +249,11 @@ package struct PlanRun: Sendable {
                 InputDoubt.unusedSettings(findings, includesWarnings: true), FoundPool.doubt(found, bought),
                 FoundPool.closureDoubt(found, full),
                 FoundPool.doubt(omitting: omissions, published.plan, published.purchases),
+                FoundPool.doubt(excludedBy: found, published.purchases),
                 found.isEmpty ? InputDoubt.noSpendLimit(settings, buyingFrom: bought) : nil,
             ].compactMap(\.self)
-            let doubts = (cluster.doubts + notices + ofSettings).filter { $0.concerns(published.plan) }
+            let ofPrices = Self.doubts(ofPricesIn: published.purchases ?? PurchasePlan(), pools, settings)
+            let doubts = (cluster.doubts + notices + ofSettings + ofPrices).filter { $0.concerns(published.plan) }
             report.warnings += doubts.map(PlanWarning.init)
             report.warnOfMissingGates(settings, in: objects)
             report.warnOfCopiedDevices()
@@ -262,6 +269,22 @@ package struct PlanRun: Sendable {
         } catch {
             return Self.response(to: error)
         }
+    }
+
+    /// Warnings about estimated and missing prices that have decided something in this plan.
+    private static func doubts(
+        ofPricesIn plan: PurchasePlan, _ pools: [NodePool], _ settings: BerthConfiguration
+    ) -> [InputDoubt] {
+        let held = Set(plan.unserved.flatMap(\.fullPools).filter { $0.spendLimit != nil }.map(\.name))
+        let estimated = held.union(plan.purchases.filter(\.isPriceEstimated).map(\.pool))
+        let withoutSpot =
+            plan.unserved.contains { $0.reason == .noOfferingFits }
+            ? Set(pools.map(\.name))
+            : held.union(plan.purchases.filter { $0.offering.capacityType == .onDemand }.map(\.pool))
+        return [
+            InputDoubt.estimatedPrices(in: pools.filter { estimated.contains($0.name) }),
+            InputDoubt.noSpotPrice(in: pools.filter { withoutSpot.contains($0.name) }, settings),
+        ].compactMap(\.self)
     }
 
     /// Pods that Berth pinned to a node that no longer exists. Berth wrote their node affinity, so the plan reports the
@@ -385,10 +408,10 @@ extension InputDoubt {
 
 extension PurchaseReport {
     /// The report for pools that the user did not configure; nil if it is empty. It lists a pod that gets no node only
-    /// if a pool is at its limit, or if it can name what the pool's machines lack.
+    /// if a pool is at its limit, or if it can name what the pool's machines lack, or the member that they cannot run.
     fileprivate var forFoundPools: PurchaseReport? {
         var plan = self.plan
-        plan.unserved.removeAll { $0.fullPools.isEmpty && $0.shortfall == nil }
+        plan.unserved.removeAll { $0.fullPools.isEmpty && $0.shortfall == nil && $0.blockingMember == nil }
         if plan.purchases.isEmpty, plan.unserved.isEmpty { return nil }
         return PurchaseReport(plan: plan, hoursPerWeek: self.hoursPerWeek)
     }

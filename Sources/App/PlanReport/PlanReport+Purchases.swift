@@ -122,8 +122,10 @@ public struct PurchaseReport: Sendable {
             columns.add(
                 String(purchase.nodeCount), purchase.offering.instanceType, purchase.offering.zone,
                 purchase.offering.capacityType.rawValue,
-                (purchase.isPriceEstimated ? "~" : "") + Self.text(purchase.pricePerHourMicroUSD),
-                purchase.onDemandPricePerHourMicroUSD.map(Self.text) ?? "-",
+                Self.mark([purchase]) + Self.text(purchase.pricePerHourMicroUSD),
+                purchase.onDemandPricePerHourMicroUSD.map {
+                    Self.mark([purchase], \.isOnDemandPriceEstimated) + Self.text($0)
+                } ?? "-",
                 Self.purpose(of: purchase))
         }
         return [style.heading("To buy")] + columns.lines(indentation: 2) + self.bill
@@ -140,16 +142,24 @@ public struct PurchaseReport: Sendable {
 
     private var bill: [String] {
         let hours = Set(self.plan.purchases.map { AmountText.oneDecimal(self.hours(of: $0)) }).sorted()
-        let month = Self.dollars(self.month)
-        let onDemand = self.onDemandMonth.map { ", on demand \(Self.dollars($0))" } ?? ""
+        let (mark, onDemandMark) = (
+            Self.mark(self.plan.purchases), Self.mark(self.plan.purchases, \.isOnDemandPriceEstimated)
+        )
+        let month = mark + Self.dollars(self.month)
+        let onDemand = self.onDemandMonth.map { ", on demand \(onDemandMark)\(Self.dollars($0))" } ?? ""
         let least = Self.text(self.plan.lowerBoundPerHourMicroUSD)
         let bound = least == Self.text(0) ? "" : "; no other choice of nodes costs less than \(least)"
-        let hasEstimate = self.plan.purchases.contains(where: \.isPriceEstimated)
+        let hasEstimate = !(mark + onDemandMark).isEmpty
         return [
-            "  \(Self.text(self.plan.pricePerHourMicroUSD)) USD per hour, "
+            "  \(mark)\(Self.text(self.plan.pricePerHourMicroUSD)) USD per hour, "
                 + "\(Self.text(self.plan.expectedCostPerHourMicroUSD)) with expected interruptions\(bound)",
             "  \(month) per month at \(hours.joined(separator: " or ")) hours a week\(onDemand)",
-        ] + (hasEstimate ? ["  ~ an estimate: set the real price under prices in berth.yaml"] : [])
+        ] + (hasEstimate ? ["  ~ an estimate: set priceFactor or prices in berth.yaml"] : [])
+    }
+
+    /// `~` if a sum of these purchases' prices contains an estimate.
+    static func mark(_ purchases: [Purchase], _ isEstimate: (Purchase) -> Bool = \.isPriceEstimated) -> String {
+        purchases.contains(where: isEstimate) ? "~" : ""
     }
 
     /// Dollars with two decimals.

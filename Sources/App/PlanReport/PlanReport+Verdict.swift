@@ -48,10 +48,13 @@ extension PlanReport {
     private func outcomes() -> [String] {
         let purchases = self.purchases?.plan.purchases.filter { !$0.pods.isEmpty } ?? []
         let bought = Set(purchases.flatMap(\.pods))
+        let gangs = Set(purchases.compactMap(\.group))
         let reserved = Set(self.plan.preemptions.flatMap(\.reservations).map(\.pod))
         var (onNewNodes, afterEvictions, soon, staying) = (0, 0, 0, 0)
         for pending in self.plan.pending {
-            if bought.contains(pending.pod) {
+            if bought.contains(pending.pod)
+                || pending.group.map(gangs.contains) == true && self.newNodes[pending.pod] != nil
+            {
                 onNewNodes += 1
             } else if reserved.contains(pending.pod) {
                 afterEvictions += 1
@@ -65,7 +68,9 @@ extension PlanReport {
         }
         if staying == self.plan.pending.count, self.plan.assignments.isEmpty { return [] }
         let nodes = AmountText.count(purchases.reduce(0) { $0 + $1.nodeCount }, "new node")
-        let price = PurchaseReport.text(purchases.reduce(0) { $0.addingSaturated($1.pricePerHourMicroUSD) })
+        let price =
+            PurchaseReport.mark(purchases)
+            + PurchaseReport.text(purchases.reduce(0) { $0.addingSaturated($1.pricePerHourMicroUSD) })
         let isAlone = self.plan.assignments.isEmpty && self.plan.pending.count == 1
         return [
             (onNewNodes, "start", "on \(nodes) for \(price) USD per hour"),

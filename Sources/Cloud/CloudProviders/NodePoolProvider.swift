@@ -56,6 +56,8 @@ public struct LaunchRequest: Hashable, Sendable {
     public var clientToken: String
     /// Whether the machines must have EFA interfaces. Karpenter attaches them only on request.
     public var needsEFA = false
+    /// Labels that the nodes must have besides those of the pool. Only NodeClaims can set them.
+    package var labels: [String: String] = [:]
 
     /// - Parameter minCount: Nil if all machines are needed.
     public init(pool: String, offering: OfferingKey, count: Int, minCount: Int? = nil, clientToken: String) {

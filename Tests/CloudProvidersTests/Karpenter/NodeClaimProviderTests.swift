@@ -100,6 +100,18 @@ struct NodeClaimProviderTests {
         #expect(spec?["terminationGracePeriod"] == nil)
     }
 
+    @Test("a claim has the launch's value for a label that the NodePool leaves open")
+    func openLabel() async throws {
+        let world = try await self.world()
+        let pool = self.pool { $0.requirements = [.init(key: "owner", operation: "Exists", values: [])] }
+        var request = self.request(1)
+        request.labels = ["owner": "a"]
+        await #expect(throws: NodePoolError(.inProgress)) { try await world.provider(of: pool).grow(request) }
+        let claim = JSONTree(try #require(try await world.client.list(RecordedWorld.claims).objects.first).value)
+        #expect(claim["metadata"]?["labels"]?["owner"] == "a")
+        #expect(claim["spec"]?["requirements"]?.elements.last == ["key": "owner", "operator": "In", "values": ["a"]])
+    }
+
     @Test("no claim is created for a NodePool that is gone, or beyond what is left of its limits")
     func nodePoolLimits() async throws {
         let world = try await self.world()

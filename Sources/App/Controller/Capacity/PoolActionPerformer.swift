@@ -78,7 +78,7 @@ struct PoolActionPerformer: Sendable {
             var request = LaunchRequest(
                 pool: claim.pool, offering: claim.offering, count: claim.count, minCount: claim.minCount,
                 clientToken: claim.token)
-            request.needsEFA = claim.needsEFA
+            (request.needsEFA, request.labels) = (claim.needsEFA, claim.labels)
             return .launched(try await provider.grow(request).map(\.id).sorted())
         case .delete(let pool, let machines):
             try await provider.delete(machines, of: pool)

@@ -86,7 +86,7 @@ extension ProviderSetting.NodeClaims {
     ///
     /// - Parameter pool: Its labels and taints are copied to the node through the claim.
     func object(_ name: String, _ request: LaunchRequest, of pool: PoolSettings) -> JSONTree {
-        var labels = pool.labels
+        var labels = pool.labels.merging(request.labels) { $1 }
         labels[LaunchLabels.pool] = request.pool
         labels[LaunchLabels.launch] = request.clientToken
         var metadata: JSONTree = ["name": .string(name)]
@@ -98,18 +98,19 @@ extension ProviderSetting.NodeClaims {
             ])
         }
         metadata["labels"] = .object(labels.sorted { $0.key < $1.key }.map { .init($0.key, .string($0.value)) })
-        let requirements = [
-            (MachineClaim.instanceType, request.offering.instanceType), (MachineClaim.zone, request.offering.zone),
-            (MachineClaim.capacityType, request.offering.capacityType.rawValue),
-        ]
+        let requirements =
+            [
+                (MachineClaim.instanceType, request.offering.instanceType), (MachineClaim.zone, request.offering.zone),
+                (MachineClaim.capacityType, request.offering.capacityType.rawValue),
+            ] + request.labels.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+        let others = self.requirements.filter { request.labels[$0.key] == nil }
         var spec: JSONTree = [
             "nodeClassRef": [
                 "group": .string(self.nodeClass.group), "kind": .string(self.nodeClass.kind),
                 "name": .string(self.nodeClass.name),
             ],
             "requirements": .array(
-                (requirements.map { Requirement(key: $0, operation: "In", values: [$1]) } + self.requirements).map(
-                    Self.json)),
+                (requirements.map { Requirement(key: $0, operation: "In", values: [$1]) } + others).map(Self.json)),
             "expireAfter": .string(self.expireAfter),
         ]
         if self.terminationGracePeriod != "Never" {

@@ -12,6 +12,8 @@ package struct CapacityReservation: Hashable, Sendable {
     package var blockEndSeconds: Int64?
     /// For EC2 fleets: the launch template that targets this reservation.
     package var launchTemplateID: String?
+    /// Whether the reservation's owner may reclaim its machines. Nil if that is not stated.
+    package var isInterruptible: Bool?
 
     /// How long before the end of a block its machines are lost. EC2 terminates them 30 minutes before the end, or 60
     /// minutes if they form UltraServers. Karpenter drains them 10 minutes before that.
@@ -33,7 +35,9 @@ package struct CapacityReservation: Hashable, Sendable {
 
 extension CapacityReservation: ObjectReadable {
     package init?(reading fields: ObjectReader) {
-        fields.refuseFields(besides: ["instanceType", "zone", "id", "count", "blockEnd", "launchTemplateID"])
+        fields.refuseFields(besides: [
+            "instanceType", "zone", "id", "count", "blockEnd", "launchTemplateID", "interruptible",
+        ])
         guard let type = fields.requiredString("instanceType"), let zone = fields.requiredString("zone") else {
             return nil
         }
@@ -42,6 +46,7 @@ extension CapacityReservation: ObjectReadable {
         self.count = fields.integer("count", in: 0...1_000_000).map { Int($0) }
         self.blockEndSeconds = fields.timestamp("blockEnd")
         self.launchTemplateID = fields.string("launchTemplateID")
+        self.isInterruptible = fields.boolean("interruptible")
     }
 }
 

@@ -4,6 +4,15 @@ package import SchedulingModel
 package struct MachineType: Hashable, Sendable {
     package enum Cloud: String {
         case aws, azure, gcp
+
+        /// Whether the zone is in the region whose prices the catalogue has.
+        package func hasListPrices(in zone: String) -> Bool {
+            switch self {
+            case .aws: zone.dropLast() == "us-east-1"
+            case .azure: zone.dropLast() == "eastus-"
+            case .gcp: zone.dropLast() == "us-central1-"
+            }
+        }
     }
 
     package var name: String
@@ -19,6 +28,10 @@ package struct MachineType: Hashable, Sendable {
     package var cpuCount: Int64
     package var memoryMiB: Int64
     package var efaInterfaces = 0
+    /// How many pods with a security group of their own the machine can run.
+    package var podInterfaces: Int64 = 0
+    /// Whether the cloud no longer sells the type to everyone.
+    package var isRetired: Bool = false
     package var prices: [CapacityType: Int64] = [:]
     /// Whether the spot price is the on-demand price less a published average saving.
     package var isSpotPriceEstimated = false
@@ -134,6 +147,8 @@ extension MachineType {
             guard let equals = word.firstIndex(of: "=") else { return nil }
             self.facts[String(word[..<equals])] = String(word[equals...].dropFirst())
         }
+        self.podInterfaces = self.facts.removeValue(forKey: "pod-eni").flatMap { number($0[...], in: 0...1024) } ?? 0
+        self.isRetired = self.facts.removeValue(forKey: "retired") == "true"
     }
 
     /// The middle of the band that AWS publishes, in percent; 25 for `>20`.

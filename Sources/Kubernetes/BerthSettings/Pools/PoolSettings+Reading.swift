@@ -7,7 +7,7 @@ extension PoolSettings: ObjectReadable {
             "name", "instanceTypes", "zones", "capacityTypes", "minNodes", "maxNodes", "labels", "taints",
             "allocatable", "launchShares", "prices", "machineTypes", "provider", "priority", "warmNodes", "schedules",
             "disruptionBudgets", "consolidation", "bootSeconds", "limits", "limitGroup", "maxUSDPerHour",
-            "consolidateAfterSeconds", "reserved", "overlays", "reservations",
+            "consolidateAfterSeconds", "reserved", "overlays", "reservations", "priceFactor",
         ])
         guard let name = Self.name(fields) else { return nil }
         self.init(
@@ -41,6 +41,11 @@ extension PoolSettings: ObjectReadable {
         for name in limits.keys { self.limits[ResourceName(name)] = amounts[ResourceName(name)] }
         self.launchShares = fields.string("launchShares")
         self.prices = fields.objects("prices", as: PriceSetting.self)
+        if let factors = fields.object("priceFactor") {
+            let types = [CapacityType.spot, .onDemand]
+            factors.refuseFields(besides: Set(types.map(\.rawValue)))
+            for type in types { self.priceFactors[type] = factors.positiveNumber(type.rawValue, atMost: 100) }
+        }
         self.machineTypes = fields.objects("machineTypes", as: MachineSetting.self)
         self.provider = fields.object("provider", as: ProviderSetting.self)
         self.readReservations(fields)

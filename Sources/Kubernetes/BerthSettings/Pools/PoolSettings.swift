@@ -39,6 +39,8 @@ public struct PoolSettings: Hashable, Sendable {
     /// The topology domain that all machines of one launch share: a level's name, or `nvlink`. Nil means the zone.
     public var launchShares: String?
     public var prices: [PriceSetting] = []
+    /// What the account pays in its region, as a multiple of the catalogue's prices.
+    package var priceFactors: [CapacityType: Double] = [:]
     public var machineTypes: [MachineSetting] = []
     /// How the pool's machines are bought. If nil, plans show what to buy, but Berth buys nothing.
     public var provider: ProviderSetting?

@@ -24,7 +24,7 @@ extension PoolSettings {
     /// lower of the two `maxNodes` applies, and the higher of the two `minNodes`, up to `maxNodes`.
     public func completed(by supply: PoolSupply) -> PoolSettings {
         var settings = self
-        settings.prices = supply.prices + self.prices
+        settings.add(reported: supply.prices)
         settings.machineTypes += supply.machineTypes.filter { type in
             self.catalog[type.name] == nil && !self.machineTypes.contains { $0.name == type.name }
         }
@@ -34,5 +34,17 @@ extension PoolSettings {
         settings.labels = supply.labels.merging(self.labels) { $1 }
         settings.taints += supply.taints.filter { !self.taints.contains($0) }
         return settings
+    }
+
+    /// Adds current prices. They take precedence over estimates, but not over the user's own prices and factors.
+    ///
+    /// - Parameter isDiscovered: Whether Berth derived the pool's prices, so that none is the user's.
+    mutating func add(reported: [PriceSetting], isDiscovered: Bool = false) {
+        let usable = reported.filter {
+            self.priceFactors[$0.capacityType] == nil || self.catalog[$0.instanceType]?.prices[$0.capacityType] == nil
+        }
+        guard !usable.isEmpty else { return }
+        func isOwn(_ price: PriceSetting) -> Bool { !isDiscovered && !price.isEstimate }
+        self.prices = self.prices.filter { !isOwn($0) } + usable + self.prices.filter(isOwn)
     }
 }

@@ -68,6 +68,11 @@ extension NodePoolBuilder {
                 labels["\(claims.nodeClass.group)/capacity-reservation-type"] = first.type
                 labels["\(claims.nodeClass.group)/capacity-reservation-id"] = reservations.count == 1 ? first.id : nil
             }
+            // Karpenter chooses among the reservations, so one that is interruptible decides.
+            let flags = reservations.compactMap(\.isInterruptible)
+            if !flags.isEmpty {
+                labels["\(claims.nodeClass.group)/capacity-reservation-interruptible"] = String(flags.contains(true))
+            }
         case .provisioningRequests(let requests): labels.merge(requests.nodeSelector) { $1 }
         case .simulated, .ec2Fleet, .autoScalingGroups, .clusterAPI, nil: break
         }
@@ -131,6 +136,7 @@ extension NodePoolBuilder {
         ])
         if let resource = machine.deviceResource { amounts[resource] = Int64(machine.deviceCount) }
         amounts[.efa] = Int64(machine.efaInterfaces)
+        amounts[.podENI] = machine.podInterfaces
         amounts[ResourceName("aws.amazon.com/neuroncore")] =
             machine.facts["neuroncores"].flatMap { UInt16($0) }.map { Int64($0) } ?? 0
         return amounts

@@ -100,6 +100,8 @@ public struct NodePoolBuilder: Sendable {
             // Karpenter may be unable to buy the machines of a pool that is not one of its own NodePools.
             pool.isBesideAutoscaler = claims.checksNodePoolLimits
             pool.attachesEFAOnRequest = settings.allocatable[.efa] == 0
+            pool.openLabels = claims.requirements.filter { $0.isOwnLabel && settings.labels[$0.key] == nil }
+                .map(\.labelRequirement)
             // Another NodePool only lends its name to the claims, and its nodes may be of another node class.
             if claims.checksNodePoolLimits { group["karpenter.sh/nodepool"] = claims.nodePool }
         case .simulated, .ec2Fleet, .autoScalingGroups, .eksNodegroups, .clusterAPI, nil: break
@@ -120,38 +122,24 @@ public struct NodePoolBuilder: Sendable {
         settings.machineTypes.first { $0.name == name }.map(MachineType.init) ?? settings.catalog[name]
     }
 
-    /// Published savings are far above a tenth. Without any saving, spot would never be chosen.
-    static func guessedSpotPrice(_ onDemandMicroUSD: Int64) -> Int64 { onDemandMicroUSD / 10 * 9 }
-
     private func offerings(of machine: MachineType, _ settings: PoolSettings) -> [NodeOffering] {
-        var machine = machine
-        // Karpenter can buy spot machines, but does not show their prices.
-        let listed = settings.prices.filter { $0.instanceType == machine.name }
-        if case .nodeClaims? = settings.provider, machine.prices[.spot] == nil, let price = machine.prices[.onDemand],
-            listed.isEmpty || listed.contains(where: { $0.capacityType == .spot })
-        {
-            (machine.prices[.spot], machine.isSpotPriceEstimated) = (Self.guessedSpotPrice(price), true)
-        }
-        func ownPrice(_ capacityType: CapacityType, in zone: String) -> PoolSettings.PriceSetting? {
-            listed.last { $0.capacityType == capacityType && $0.zone ?? zone == zone }
-        }
+        let prices = MachinePrices(machine, in: settings)
         return settings.zones.flatMap { zone in
             settings.capacityTypes.compactMap { capacityType in
-                let own = ownPrice(capacityType, in: zone)
                 let key = OfferingKey(instanceType: machine.name, zone: zone, capacityType: capacityType)
                 let reservations = settings.reservations(of: key)
                 if capacityType == .reserved, reservations.isEmpty, !settings.reservations.isEmpty { return nil }
                 // A reservation is paid for whether it is used or not, so using it costs nothing more.
-                guard let price = own?.microUSDPerHour ?? (reservations.isEmpty ? machine.prices[capacityType] : 0)
+                let paid = reservations.isEmpty ? nil : MachinePrices.Price(microUSDPerHour: 0, isEstimate: false)
+                guard let price = prices.own(capacityType, in: zone) ?? paid ?? prices.price(capacityType, in: zone)
                 else { return nil }
                 var offering = NodeOffering(
-                    pool: settings.name, key: key, pricePerHourMicroUSD: price,
+                    pool: settings.name, key: key, pricePerHourMicroUSD: price.microUSDPerHour,
                     interruptionsPerHour: capacityType == .spot ? machine.interruptionsPerHour : 0,
                     template: self.template(machine, key, settings))
                 offering.capacity = machine.capacity
-                offering.onDemandPerHourMicroUSD =
-                    ownPrice(.onDemand, in: zone)?.microUSDPerHour ?? machine.prices[.onDemand]
-                offering.isPriceEstimated = own?.isEstimate ?? (capacityType == .spot && machine.isSpotPriceEstimated)
+                offering.onDemandPerHourMicroUSD = prices.price(.onDemand, in: zone)?.microUSDPerHour
+                offering.isPriceEstimated = price.isEstimate
                 let counts = reservations.compactMap(\.count)
                 if !counts.isEmpty, counts.count == reservations.count { offering.supplyLimit = counts.reduce(0, +) }
                 // Karpenter chooses among the reservations, so a machine's end is known only if all end together.

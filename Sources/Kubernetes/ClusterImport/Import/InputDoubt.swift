@@ -47,6 +47,10 @@ public struct InputDoubt: Hashable, Sendable {
         case foundPools = "FoundPools"
         /// Nodes would be bought without any limit in dollars.
         case noSpendLimit = "NoSpendLimit"
+        /// A limit in dollars is checked against estimated prices.
+        case estimatedPrices = "EstimatedPrices"
+        /// A pool allows spot, but some of its machine types have no spot price.
+        case noSpotPrice = "NoSpotPrice"
     }
 
     public let code: Code

@@ -103,6 +103,7 @@ public struct EC2FleetProvider: NodePoolProvider {
             request.offering == OfferingKey(instanceType: $0.instanceType, zone: $0.zone, capacityType: .reserved)
         }
         let isBlock = reservation?.blockEndSeconds != nil
+        let isInterruptible = reservation?.isInterruptible == true
         let options = isSpot ? "SpotOptions" : "OnDemandOptions"
         var parameters: [(key: String, value: String)] = [
             ("Type", "instant"), ("ClientToken", request.clientToken),
@@ -116,7 +117,7 @@ public struct EC2FleetProvider: NodePoolProvider {
             ("TargetCapacitySpecification.TotalTargetCapacity", count),
             (
                 "TargetCapacitySpecification.DefaultTargetCapacityType",
-                isSpot ? "spot" : isBlock ? "capacity-block" : "on-demand"
+                isSpot ? "spot" : isBlock ? "capacity-block" : isInterruptible ? "reserved-capacity" : "on-demand"
             ),
             ("\(options).AllocationStrategy", isSpot ? "capacity-optimized" : "lowest-price"),
             ("\(options).SingleInstanceType", "true"), ("\(options).SingleAvailabilityZone", "true"),
@@ -126,6 +127,9 @@ public struct EC2FleetProvider: NodePoolProvider {
         if isBlock {
             // EC2 refuses these options for a Capacity Block. So a launch may get too few machines.
             parameters.removeAll { $0.key.hasPrefix(options) }
+        } else if isInterruptible {
+            parameters.removeAll { $0.key.hasPrefix(options) }
+            parameters.append(("ReservedCapacityOptions.ReservationType.1", "interruptible-capacity-reservation"))
         } else if request.offering.capacityType == .reserved, reservation == nil {
             // Open capacity reservations of the account are used first. Machines beyond them would be bought on demand.
             parameters.append(

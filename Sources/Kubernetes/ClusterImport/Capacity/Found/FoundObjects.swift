@@ -33,7 +33,10 @@ struct FoundObjects {
         self.classes.last { $0.group == reference.group && $0.key.name == reference.name }.map(KarpenterNodeClass.init)
     }
 
-    /// The capacity that NodeOverlays add to these machines. Their prices are preferences, not costs, and are not read.
+    /// Those that take precedence come last.
+    var priceOverlays: [PriceOverlay] { self.overlays.compactMap(PriceOverlay.init) }
+
+    /// The capacity that NodeOverlays add to these machines.
     ///
     /// - Parameter labels: The labels of the NodePool's template.
     func overlays(

@@ -24,6 +24,7 @@ extension FoundPool {
         var lines = ["# \(self.source)." + (self.priceDate.map { " List prices of \($0)." } ?? "")]
         lines += (self.notes + [self.closure.map { "no nodes are added, because \($0)" }].compactMap(\.self))
             .map { "# Note: \($0)." }
+        lines += self.exclusions.map { "# Not bought: \($0)." }
         lines.append("- name: \(YAMLScalar(settings.name))")
         lines.append("  instanceTypes: \(YAMLScalar.list(settings.instanceTypes))")
         lines.append("  zones: \(YAMLScalar.list(settings.zones))")
@@ -47,12 +48,16 @@ extension FoundPool {
             if machine.architecture != "amd64" { parts.append("architecture: \(YAMLScalar(machine.architecture))") }
             lines.append("  - {\(parts.joined(separator: ", "))}")
         }
-        if !settings.prices.isEmpty { lines += ["  # Assumed: set your own, and remove isEstimate.", "  prices:"] }
+        if settings.prices.contains(where: \.isEstimate) {
+            lines.append("  # Assumed: set your own, and remove isEstimate.")
+        }
+        if !settings.prices.isEmpty { lines.append("  prices:") }
         for price in settings.prices {
             let dollars = "\(Double(price.microUSDPerHour) / 1e6)"
+            let zone = price.zone.map { "zone: \(YAMLScalar($0)), " } ?? ""
             lines.append(
                 "  - {instanceType: \(YAMLScalar(price.instanceType)), capacityType: \(price.capacityType.rawValue), "
-                    + "usdPerHour: \(dollars)\(price.isEstimate ? ", isEstimate: true" : "")}")
+                    + "\(zone)usdPerHour: \(dollars)\(price.isEstimate ? ", isEstimate: true" : "")}")
         }
         lines += settings.provider?.yaml ?? []
         return SafeText.lines(lines)
@@ -99,6 +104,7 @@ extension PoolSettings {
             [
                 "instanceType: \(YAMLScalar(reservation.instanceType))", "zone: \(YAMLScalar(reservation.zone))",
                 reservation.id.map { "id: \(YAMLScalar($0))" },
+                reservation.isInterruptible.map { "interruptible: \($0)" },
                 reservation.blockEndSeconds.map { "blockEnd: \(YAMLScalar(UTCCalendar.text(secondsSince1970: $0)))" },
             ]
         }

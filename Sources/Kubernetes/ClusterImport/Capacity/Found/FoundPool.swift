@@ -15,6 +15,8 @@ public struct FoundPool: Hashable, Sendable {
 
     /// The maximum size of a node group that was derived from node labels alone; nil for other pools.
     var mostNodes: Int?
+    /// The machine types that the NodePool allows and that are not bought, with the reasons, as text for users.
+    var exclusions: [String] = []
 
     init(_ settings: PoolSettings, source: String) {
         self.settings = settings
@@ -53,6 +55,7 @@ public struct FoundPool: Hashable, Sendable {
             }
             pools[index].settings.catalog = configuration.catalog
             pools[index].completePrices()
+            PriceOverlay.apply(cluster.priceOverlays, to: &pools[index])
         }
         return pools
     }
@@ -110,6 +113,23 @@ public struct FoundPool: Hashable, Sendable {
             "nothing is bought from \(omissions.joined(separator: "; ")); describe such a pool in berth.yaml")
     }
 
+    /// Names the machine types that the pools leave out; nil unless no offering fits some pod.
+    package static func doubt(excludedBy pools: [FoundPool], _ purchases: PurchasePlan?) -> InputDoubt? {
+        let texts = Set(pools.flatMap { pool in pool.exclusions.map { "\(pool.source) does not buy \($0)" } })
+        guard !texts.isEmpty, purchases?.unserved.contains(where: { $0.reason == .noOfferingFits }) == true else {
+            return nil
+        }
+        return InputDoubt(.foundPools, texts.sorted().joined(separator: "; "))
+    }
+
+    private static let priceNote: String = "the price of"
+
+    /// Drops what the pool says about the catalogue's prices, because current ones replace them.
+    package mutating func dropPriceNotes() {
+        self.priceDate = nil
+        self.notes.removeAll { $0.hasPrefix(Self.priceNote) }
+    }
+
     /// For each offering without a known price, adds a deliberately high estimate and a note.
     private mutating func completePrices() {
         for type in self.settings.instanceTypes {
@@ -121,10 +141,11 @@ public struct FoundPool: Hashable, Sendable {
                 guard capacityType != .reserved || self.settings.reservations.isEmpty else { continue }
                 var price = PoolSettings.PriceSetting(
                     instanceType: type, capacityType: capacityType,
-                    microUSDPerHour: capacityType == .spot ? NodePoolBuilder.guessedSpotPrice(assumed) : assumed)
+                    microUSDPerHour: capacityType == .spot ? MachinePrices.guessedSpotPrice(assumed) : assumed)
                 price.isEstimate = true
                 self.settings.prices.append(price)
-                self.notes.append("the price of \(type) \(capacityType.rawValue) is unknown, so an estimate is used")
+                self.notes.append(
+                    "\(Self.priceNote) \(type) \(capacityType.rawValue) is unknown, so an estimate is used")
             }
         }
     }

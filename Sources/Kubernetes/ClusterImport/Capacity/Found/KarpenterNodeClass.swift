@@ -25,6 +25,11 @@ struct KarpenterNodeClass {
         }
     }
 
+    /// For each image of the class, the machines on which it runs; empty if the class does not list its images.
+    var images: [[MachineRequirement]] {
+        Self.list(self.status?["amis"]).map { MachineRequirement.all(in: $0["requirements"]) }
+    }
+
     /// The reservations that can be used now.
     var reservations: [CapacityReservation] {
         Self.list(self.status?["capacityReservations"]).compactMap { entry in
@@ -33,6 +38,7 @@ struct KarpenterNodeClass {
             else { return nil }
             var reservation = CapacityReservation(instanceType: type, zone: zone)
             reservation.id = entry["id"]?.string
+            reservation.isInterruptible = entry["interruptible"]?.boolean
             if entry["reservationType"]?.string == "capacity-block" {
                 reservation.blockEndSeconds = entry["endTime"]?.string.flatMap(RFC3339.seconds)
             }

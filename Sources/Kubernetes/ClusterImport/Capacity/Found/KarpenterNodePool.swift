@@ -34,13 +34,12 @@ struct KarpenterNodePool {
         return "it is not ready" + (causes.first?["type"]?.string.map { " (\($0) is False)" } ?? "")
     }
 
-    /// One pool for each combination of values that the NodePool allows for user-defined labels. Empty if no machine
+    /// One pool for each combination of values that the NodePool lists for user-defined labels. Empty if no machine
     /// type has accelerators.
     var pools: [FoundPool] {
         guard let pool = self.pool else { return [] }
-        let choices = self.requirements.filter { $0.isOwnLabel && $0.operation == "In" }
-        return choices.reduce([pool]) { pools, choice in
-            choice.values.prefix(Self.mostValues).enumerated().flatMap { index, value in
+        return self.choices.reduce([pool]) { pools, choice in
+            choice.values.enumerated().flatMap { index, value in
                 pools.map { pool in
                     var variant = pool
                     variant.settings.labels[choice.key] = value
@@ -57,6 +56,11 @@ struct KarpenterNodePool {
     /// The maximum number of values of one label for which separate pools are made.
     private static let mostValues = 8
 
+    /// The user-defined labels with a short list of values. For all others, each launch chooses a value.
+    private var choices: [MachineRequirement] {
+        self.requirements.filter { $0.isOwnLabel && $0.operation == "In" && $0.values.count <= Self.mostValues }
+    }
+
     /// Why the NodePool cannot be bought from although it seems to be for accelerators; nil if it can, or is not.
     var omission: String? {
         guard let claims = self.claims else { return nil }
@@ -72,6 +76,9 @@ struct KarpenterNodePool {
                 || names.contains(where: { ResourceName($0).isAccelerator })
                 || NodePoolMachines.clouds[claims.nodeClass.group] == nil && self.members.isEmpty
         else { return nil }
+        if !machines.exclusions.isEmpty {
+            return "NodePool \(self.name): \(machines.exclusions.joined(separator: "; "))"
+        }
         return
             "NodePool \(self.name): neither the catalogue nor a node shows a machine type with accelerators that it allows"
     }
@@ -95,9 +102,8 @@ struct KarpenterNodePool {
         claims.startupTaints = Self.taints(template?["startupTaints"])
         claims.checksNodePoolLimits = true
         // Each claim has its own requirements on the type, the zone and the capacity type.
-        claims.requirements = self.requirements.filter {
-            !$0.isOwnLabel && !["node.kubernetes.io/instance-type", Key.zone, Key.capacityType].contains($0.key)
-        }
+        let decided = ["node.kubernetes.io/instance-type", Key.zone, Key.capacityType] + self.choices.map(\.key)
+        claims.requirements = self.requirements.filter { !decided.contains($0.key) }
         // The defaults are Karpenter's.
         claims.expireAfter = template?["expireAfter"]?.string ?? (group == "eks.amazonaws.com" ? "336h" : "720h")
         claims.terminationGracePeriod = template?["terminationGracePeriod"]?.string ?? "Never"
@@ -138,6 +144,7 @@ struct KarpenterNodePool {
 
         var pool = FoundPool(settings, source: "NodePool \(self.name)")
         NodePoolDisruption.apply(self.spec?["disruption"], to: &pool)
+        pool.exclusions = found.exclusions
         pool.closure = self.closure ?? (most == 0 ? "its limits are reached" : nil)
         if settings.capacityTypes.isEmpty {
             // A pool needs a capacity type to be valid in `berth.yaml`.
@@ -164,7 +171,13 @@ struct KarpenterNodePool {
         static let capacityType = "karpenter.sh/capacity-type"
 
         static func isOfReservation(_ key: String) -> Bool {
-            key.hasSuffix("/capacity-reservation-id") || key.hasSuffix("/capacity-reservation-type")
+            ["id", "type", "interruptible"].contains { key.hasSuffix("/capacity-reservation-\($0)") }
+        }
+
+        /// The value of such a label on the reservation's nodes.
+        static func value(_ key: String, of reservation: CapacityReservation) -> String? {
+            if key.hasSuffix("-id") { return reservation.id }
+            return key.hasSuffix("-type") ? reservation.type : String(reservation.isInterruptible ?? false)
         }
     }
 
@@ -173,7 +186,9 @@ struct KarpenterNodePool {
             !$0.isOwnLabel && ![Key.zone, Key.region, Key.zoneID, Key.capacityType].contains($0.key)
                 && !Key.isOfReservation($0.key)
         }
-        return NodePoolMachines(requirements, claims, members: self.members, catalog: self.cluster.catalog)
+        return NodePoolMachines(
+            requirements, claims, members: self.members, images: self.cluster.nodeClass(claims.nodeClass)?.images ?? [],
+            catalog: self.cluster.catalog)
     }
 
     /// The zones that the NodePool certainly allows: those of its node class, or else those of all nodes and those that
@@ -211,9 +226,7 @@ struct KarpenterNodePool {
         let (types, zones) = (settings.instanceTypes, settings.zones)
         let reservations = (nodeClass?.reservations ?? []).filter { reservation in
             types.contains(reservation.instanceType) && zones.contains(reservation.zone)
-                && ofReservations.allSatisfy {
-                    $0.admits($0.key.hasSuffix("-id") ? reservation.id : reservation.type) == true
-                }
+                && ofReservations.allSatisfy { $0.admits(Key.value($0.key, of: reservation)) == true }
         }
         // Without the node class the reservations are unknown, so they are tried only if the NodePool names them.
         let isNamed = self.requirements.contains { $0.key == Key.capacityType && $0.operation == "In" }

@@ -54,6 +54,24 @@ extension MachineRequirement {
         }
     }
 
+    /// The same condition in the model's terms. A malformed one matches nothing.
+    var labelRequirement: LabelRequirement {
+        let bound = self.values.first.flatMap { Int64($0) }
+        let condition: LabelRequirement.Condition? =
+            switch self.operation {
+            case "In": .isIn(self.values)
+            case "NotIn": .isNotIn(self.values)
+            case "Exists": .exists
+            case "DoesNotExist": .doesNotExist
+            case "Gt": bound.map { .isGreater(than: $0) }
+            case "Lt": bound.map { .isLess(than: $0) }
+            case "Gte": bound.map { .isGreater(than: $0.subtractingSaturated(1)) }
+            case "Lte": bound.map { .isLess(than: $0.addingSaturated(1)) }
+            default: nil
+            }
+        return LabelRequirement(key: self.key, condition ?? .isIn([]))
+    }
+
     /// Whether the requirement names something that only machines with accelerators have.
     var suggestsAccelerators: Bool {
         if self.key.contains("-gpu-") || self.key.contains("-accelerator-") {
