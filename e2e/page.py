@@ -206,6 +206,7 @@ def read_comparison(binaries: pathlib.Path, folder: pathlib.Path, browser: Brows
         command = [binaries / "berth", "compare", "--controller", stage.pages]
         stage.wait_for("berth compare finds a gain", lambda: b"waited 100 % less" in subprocess.check_output(command))
         browser.open(stage.pages)
+        expect("the page says that it is a dry run's", "Dry run." in text(browser, "header"))
         click(browser, "nav a")
         browser.wait_for("the comparison's plots", "document.querySelectorAll('figure path.berth[d]').length === 4")
         expect("the comparison begins with its answer", "waited 100 % less" in text(browser, "h1"))

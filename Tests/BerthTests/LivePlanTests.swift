@@ -105,6 +105,27 @@ struct LivePlanTests {
         #expect((report?.shortfall(of: PodKey(namespace: "ml", name: "picky")) != nil) == hasPools)
     }
 
+    @Test("an explanation says if the cluster's controller is a dry run", arguments: [true, false])
+    func dryRun(isDryRun: Bool) async throws {
+        try await self.fill()
+        let system: JSONTree = ["metadata": ["name": "berth-system"]]
+        try await self.client.create(system, in: ResourcePath(apiVersion: "v1", plural: "namespaces"))
+        let deployment = """
+            {"metadata":{"name":"berth"},"spec":{"replicas":0,"selector":{"matchLabels":{"app":"berth"}},"template":\
+            {"metadata":{"labels":{"app":"berth"}},"spec":{"containers":[{"name":"berth","image":"berth",\
+            "args":["controller"\(isDryRun ? #","--dry-run""# : "")]}]}}}}
+            """
+        try await self.client.create(
+            try #require(JSONTree(parsing: deployment)),
+            in: ResourcePath(apiVersion: "apps/v1", plural: "deployments", namespace: "berth-system"))
+        try await self.client.create(
+            try #require(JSONTree(parsing: Manifest.pod("asked", gpus: "1"))),
+            in: ResourcePath(apiVersion: "v1", plural: "pods", namespace: "ml"))
+        let run = PlanRun(request: PlanRun.Request(explain: "ml/asked"))
+        let text = try await LivePlan(run: run).respond(from: self.client).standardOutput
+        #expect(text.contains("ml/asked") && text.hasPrefix("Dry run:") == isDryRun)
+    }
+
     @Test("reads launches in progress, and buys nothing for the pods that they are for")
     func claims() async throws {
         try await self.fill()

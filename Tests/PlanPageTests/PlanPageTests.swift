@@ -12,6 +12,12 @@ struct PlanPageTests {
         for foreign in ["{{", "src=", "http://", "https://"] { #expect(!page.contains(foreign)) }
     }
 
+    @Test("says so if it is a dry run's", arguments: [true, false])
+    func dryRun(isDryRun: Bool) {
+        let page = PlanPage.html(document: "{}", linksComparison: true, isDryRun: isDryRun)
+        #expect(page.contains("<b>Dry run.</b>") == isDryRun)
+    }
+
     @Test("text that looks like markup or a placeholder is shown as text")
     func textStaysText() {
         let page = PlanPage.html(document: #"{"title":"</script><script>alert(1)</script>{{script}}"}"#)

@@ -1,3 +1,4 @@
+import CommandIO
 import ControlLoop
 import Controller
 import FoundationEssentials
@@ -18,7 +19,6 @@ struct ControllerPages: Sendable {
     /// Nil if every client may read every page.
     var access: PageAccess?
     var isDryRun = false
-    /// Nil unless this is a dry run.
     private let comparison: ComparisonPages?
     private let documents = PageDocuments()
 
@@ -68,8 +68,7 @@ struct ControllerPages: Sendable {
             return .json(Array(report.json().utf8))
         case "/queue", "/queue.json": return await self.queue(request)
         case let path where ComparisonPages.paths.contains(path):
-            return await self.comparison?.answer(path)
-                ?? .text("this controller places pods; only a dry run keeps a history (chart: dryRun)\n", status: 404)
+            return await self.comparison?.answer(path) ?? .text("this controller keeps no history\n", status: 404)
         default:
             let prefix = "/explain/"
             guard let target = URLComponents(string: request.target), target.path.hasPrefix(prefix) else {
@@ -89,7 +88,7 @@ struct ControllerPages: Sendable {
         }
         let namespace = Self.namespace(ofQueue: request)
         guard request.path == "/queue" else { return .json(Array(report.queueJSON(in: namespace).utf8)) }
-        return .text(report.queueTable(in: namespace))
+        return .text(self.note + report.queueTable(in: namespace))
     }
 
     /// The namespace whose queue the request asks for; nil for all namespaces, and for other requests.
@@ -107,7 +106,8 @@ struct ControllerPages: Sendable {
         guard let document = await self.newestDocument else {
             return .text("no plan yet: reload this page in a few seconds\n", status: 503)
         }
-        return .page(PlanPage.html(document: document.text, linksComparison: self.comparison != nil))
+        return .page(
+            PlanPage.html(document: document.text, linksComparison: self.comparison != nil, isDryRun: self.isDryRun))
     }
 
     /// - Parameter known: The version that the browser already has, as an entity tag.
@@ -135,10 +135,10 @@ struct ControllerPages: Sendable {
 
     // MARK: Explanations
 
+    private var note: String { self.isDryRun ? DryRunNote.text : "" }
+
     /// A response header with the number of pending pods in the plan, and of the workloads that Kueue holds.
     static let pendingHeader = "Berth-Pending-Pods"
-    private static let dryRunNote =
-        "Dry run: this is what Berth would do. It gives no pod a node, and gated pods stay gated.\n\n"
 
     /// - Parameter name: The name of a node, or of a pod or group in a form that `PlanReport.subjects(called:in:)`
     ///   accepts.
@@ -162,7 +162,7 @@ struct ControllerPages: Sendable {
         let subjects = report.subjects(called: name, in: namespace).filter { !isConfined || $0.namespace == namespace }
         let ownName = "\(namespace ?? "")/\(name.split(separator: "/", maxSplits: 1).last ?? "")"
         let queued = report.explanation(ofQueued: isConfined ? ownName : name, in: namespace)
-        if let queued, subjects.isEmpty { return explained(queued) }
+        if let queued, subjects.isEmpty { return explained(self.note + queued) }
         guard let subject = subjects.first else {
             let message = report.notFound(name, in: namespace, looksElsewhere: !isConfined)
             return .text(SafeText.lines([message]), status: 404)
@@ -171,8 +171,7 @@ struct ControllerPages: Sendable {
             let names = subjects.prefix(4).map(\.name).joined(separator: ", ")
             return .text(SafeText.lines(["\(name) could mean \(names)\(subjects.count > 4 ? ", …" : "")"]), status: 404)
         }
-        let note = self.isDryRun ? Self.dryRunNote : ""
-        return explained(note + (queued.map { $0 + "\n" } ?? "") + report.explanation(of: subject))
+        return explained(self.note + (queued.map { $0 + "\n" } ?? "") + report.explanation(of: subject))
     }
 
     private static func text(_ counts: SchedulerExtender.Counts) -> String {

@@ -70,7 +70,15 @@ package struct LivePlan {
             doubts: [InputDoubt.unusedSettings(findings)].compactMap(\.self), listed: read.listed)
         response.standardError =
             SafeText.lines(warnings + (failure.map { ["warning: \($0)"] } ?? [])) + response.standardError
+        if self.run.request.explain != nil, !response.standardOutput.isEmpty, await Self.hasDryRun(client) {
+            response.standardOutput = DryRunNote.text + response.standardOutput
+        }
         return response
+    }
+
+    /// False if the controller is in another namespace than the usual one, or if the user may not read it.
+    private static func hasDryRun(_ client: KubernetesClient) async -> Bool {
+        (try? await Installation(in: "berth-system", configuration: nil, client))?.isDryRun == true
     }
 
     /// Prints each new plan until the output is closed.

@@ -3,18 +3,20 @@ public enum PlanPage {
     /// - Parameter document: The page's data as JSON. Text in it is never interpreted as HTML.
     public static func html(document: String) -> String { Self.html(document: document, linksComparison: false) }
 
-    package static func html(document: String, linksComparison: Bool) -> String {
-        let link = #"<a href="compare" title="What Berth would have done with the jobs so far">Compare</a>"#
+    package static func html(document: String, linksComparison: Bool, isDryRun: Bool = false) -> String {
+        let link = #"<a href="compare" title="The bill and the waits, with and without Berth">Compare</a>"#
         let parts = [
             "page.css": Self.text(PackageResources.page_css),
             "script": Self.script,
             "document": Self.escaped(document),
+            "mode": isDryRun
+                ? #"<p id="dry-run"><b>Dry run.</b> Berth gives no pod a node, and gated pods stay gated.</p>"# : "",
             "links": linksComparison ? link : "",
         ]
         return Self.fill(PackageResources.page_html, with: parts)
     }
 
-    /// The page that compares a dry run's history with Berth's replay.
+    /// The page that compares a history with Berth's replay.
     package static func comparison(document: String) -> String {
         let parts = [
             "page.css": Self.text(PackageResources.page_css + PackageResources.compare_css),

@@ -25,7 +25,7 @@ function drawHeadline(page, headline, strip) {
   drawStrip(strip, {
     segments: [
       ...usedSegments(page, inUse),
-      [starting, 'background:var(--plan)', `${number(starting)} start with this plan`, 'color:var(--plan);font-weight:600'],
+      [starting, 'background:var(--plan)', `${number(starting)} ${isDryRun() ? 'would start' : 'start with this plan'}`, 'color:var(--plan);font-weight:600'],
       [closed, struck, `${number(closed)} free on unavailable nodes`],
       [free - useless, outline, `${number(free - useless)} free`],
       [useless, hatched, `${number(useless)} free that no waiting pod can use`],
@@ -53,7 +53,7 @@ function usedSegments(page, inUse) {
 /** What the plan does with the unused GPUs. */
 function outlook({ starting, free, useless, waiting }) {
   const waits = waiting === 1 ? '1 pod still waits' : `${number(waiting)} pods still wait`;
-  if (starting) return `This plan starts ${number(starting)} more${waiting ? `; ${waits}` : ''}.`;
+  if (starting) return `${isDryRun() ? 'Berth would start' : 'This plan starts'} ${number(starting)} more${waiting ? `; ${waits}` : ''}.`;
   if (useless && useless === free)
     return `${free === 1 ? 'The free one fits' : `The ${number(free)} free ones fit`} no waiting pod.`;
   if (useless > free / 2) return `${number(useless)} of the ${number(free)} free ones fit no waiting pod.`;

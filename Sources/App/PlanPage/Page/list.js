@@ -481,7 +481,7 @@ class ListView {
     const section = element(
       'section',
       {},
-      element('h2', {}, 'Starting ', element('span', {}, count(page.cluster.plan.summary.placedPods, 'pod'))),
+      element('h2', {}, isDryRun() ? 'Would start ' : 'Starting ', element('span', {}, count(page.cluster.plan.summary.placedPods, 'pod'))),
     );
     section.append(
       ...items
@@ -528,7 +528,7 @@ class ListView {
       ...waiting.map(item => [item.name, waits(item), { kind: 'waiting', key: item.key }]),
       ...pods.map(pod => [
         pod.name,
-        `${pod.starts ? 'starts' : 'runs'} on ${pod.node.name}`,
+        `${!pod.starts ? 'runs' : isDryRun() ? 'would start' : 'starts'} on ${pod.node.name}`,
         { kind: 'cell', node: pod.node.name, cell: pod.cells[0] ?? 0 },
       ]),
       ...nodes.map(node => [

@@ -208,7 +208,7 @@ function cellText(node, cell) {
       element(
         'div',
         {},
-        `${pod.starts ? 'Starts with this plan' : since ? `Created ${since}` : 'Running'}, ${count(pod.cells.length, cell.pool.mig ? 'slice' : 'GPU')}`,
+        `${pod.starts ? (isDryRun() ? 'Would start' : 'Starts with this plan') : since ? `Created ${since}` : 'Running'}, ${count(pod.cells.length, cell.pool.mig ? 'slice' : 'GPU')}`,
       ),
     );
   }

@@ -4,6 +4,8 @@
 const number = value => Math.round(value).toLocaleString('en-US');
 const count = (value, noun) => `${number(value)} ${noun}${Math.round(value) === 1 ? '' : 's'}`;
 const dollars = value => `$${value.toLocaleString('en-US', { minimumFractionDigits: 2, maximumFractionDigits: 2 })}`;
+/** Whether the controller only shows its plans. */
+const isDryRun = () => document.getElementById('dry-run') != null;
 const lastPart = name => name.slice(name.lastIndexOf('/') + 1);
 
 /** Turns `TooManyPods` into "Too many pods". */
