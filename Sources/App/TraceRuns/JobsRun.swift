@@ -57,7 +57,7 @@ package struct JobsRun {
             }
             var setup = JobReplay.Setup(
                 try self.runnableJobs(of: list, on: cluster, &warnings), on: cluster,
-                configuration: ControlLoopConfiguration(settings))
+                configuration: ControlLoopConfiguration(replaying: settings))
             setup.declaresRunTimes = self.declaresRunTimes
             setup.assumesCheckpoints = settings.capacity.assumesCheckpoints
             setup.topologyWait = self.topologyWait

@@ -52,7 +52,7 @@ package struct ServicesRun {
         }
         func figures(on cluster: JobCluster, as title: String, ledgerFile: String?) throws -> ServiceFigures {
             var replay = ServiceReplay(
-                services, on: cluster, spot: spot, configuration: ControlLoopConfiguration(settings))
+                services, on: cluster, spot: spot, configuration: ControlLoopConfiguration(replaying: settings))
             let end = max(1, services.map(\.endSeconds).max() ?? 0)
             var shownTenth: Int64 = -1
             try replay.run { now in

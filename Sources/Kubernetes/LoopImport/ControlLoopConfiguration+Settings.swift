@@ -19,4 +19,11 @@ extension ControlLoopConfiguration {
         self.interruptions.lostWorkHours = settings.capacity.lostWorkHours
         self.interruptions.restartHours = settings.capacity.restartHours
     }
+
+    /// For a replay, which also needs the delays that the controller takes from its options.
+    package init(replaying settings: BerthConfiguration) {
+        self.init(settings)
+        self.idleMillis = Int64(settings.capacity.emptyDelaySeconds * 1000)
+        self.consolidateMillis = Int64(settings.capacity.consolidateAfterSeconds * 1000)
+    }
 }
