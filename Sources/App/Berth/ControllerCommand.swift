@@ -60,12 +60,11 @@ struct ControllerCommand: AsyncParsableCommand {
     var dryRun = false
 
     @Option(
-        help: "A folder in which a dry run keeps its history across restarts, for berth compare.",
+        help: "A folder in which the controller keeps its history across restarts, for berth compare.",
         completion: .directory)
     var historyDir: String?
 
     func validate() throws {
-        if self.historyDir != nil, !self.dryRun { throw ValidationError("--history-dir needs --dry-run") }
         let addresses = [
             ("--webhook-listen", self.webhookListen), ("--extender-listen", self.extenderListen),
             ("--http-listen", self.httpListen),

@@ -9,7 +9,7 @@ extension History {
     /// Reads and checks the JSON that `bytes()` has written.
     package init(bytes: [UInt8], path: String) throws(InputError) {
         func refusal(_ found: String) -> InputError {
-            InputError(path: path, found: found, expected: "a dry run's history, as the controller serves at /history")
+            InputError(path: path, found: found, expected: "a history, as the controller serves at /history")
         }
         let data = Data(bytes)
         guard let header = try? JSONDecoder().decode(Header.self, from: data) else {
@@ -48,6 +48,10 @@ extension History {
         guard ascend([self.startSeconds] + self.gaps.flatMap { [$0.startSeconds, $0.endSeconds] }),
             self.endSeconds - self.startSeconds <= Limits().seconds
         else { return "a start, gaps and an end that are not in order within a week" }
+        guard (self.earlier ?? []).count <= 1, self.dryRun?.earlier == nil else {
+            return "more than one earlier history"
+        }
+        if let flaw = self.dryRun?.flaw { return "\(flaw) of earlier.0" }
         var ends: [String: Int64] = [:]
         for (index, node) in self.nodes.enumerated() {
             let earlierEnd = ends.updateValue(node.endSeconds ?? .max, forKey: node.name)
@@ -59,6 +63,7 @@ extension History {
         guard Set(runs).count == runs.count else { return "the same pod twice" }
         return self.pods.firstIndex { pod in
             !ascend([pod.submitSeconds, pod.boundSeconds, pod.endSeconds])
+                || !(0...1 << 36).contains(pod.suspendedSeconds ?? 0)
                 || !self.shapes.indices.contains(pod.shapeIndex) || (pod.node == nil) != (pod.boundSeconds == nil)
         }.map { "invalid times or an unknown shape in pods.\($0)" }
     }

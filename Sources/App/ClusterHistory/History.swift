@@ -1,6 +1,6 @@
 package import SchedulingModel
 
-/// What a dry run has seen of the GPU nodes and their pods.
+/// What a controller has seen of the GPU nodes and their pods.
 ///
 /// Times are seconds since 1970 at which the controller saw a change, so no other machine's clock matters. The names of
 /// the stored properties, here and in the records, are the keys of the history's file.
@@ -38,6 +38,27 @@ package struct History: Codable, Equatable, Sendable {
     package var pods: [RecordedPod] = []
     /// What has gone wrong with the history's file, for the readers of the comparison.
     package var warning: String?
+    /// Nil in a dry run.
+    var places: Bool?
+    /// The history of the dry run before the switch. A list of at most one, because a struct cannot contain itself.
+    var earlier: [History]?
+
+    /// Whether Berth placed pods in this time.
+    package var isAfterSwitch: Bool { self.places == true }
+
+    package var dryRun: History? { self.earlier?.first }
+
+    /// This history if the controller's mode is the same. Otherwise a new one, which keeps the longest dry run so far: a
+    /// pause must not replace the prediction.
+    func continued(placing places: Bool) -> History {
+        guard places != self.isAfterSwitch else { return self }
+        var (next, last) = (History(startSeconds: 0, endSeconds: 0), self)
+        last.earlier = nil
+        let dryRuns = (self.earlier ?? []) + (places && self.endSeconds > 0 ? [last] : [])
+        next.places = places ? true : nil
+        next.earlier = dryRuns.max { $0.endSeconds - $0.startSeconds < $1.endSeconds - $1.startSeconds }.map { [$0] }
+        return next
+    }
 
     package var topology: Topology {
         Topology(levels: self.levels.map { TopologyLevel(name: $0.name, labelKey: $0.labelKey) })

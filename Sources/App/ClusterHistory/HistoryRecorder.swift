@@ -1,7 +1,7 @@
 package import ControlLoop
 package import SchedulingModel
 
-/// Writes the controller's events into a history. A batch costs as much as it has changes, unless it adds a GPU node.
+/// Writes the controller's events into a history. A batch costs as much as it has changes.
 package struct HistoryRecorder: Sendable {
     private var history: History
     private let queue: QueuePolicy
@@ -14,16 +14,19 @@ package struct HistoryRecorder: Sendable {
     private var openNodes: [String: Int] = [:]
     private var openPods: [String: Int] = [:]
     private var shapes: [PodShape: Int] = [:]
-    /// The pods on nodes without GPUs, by UID. A new node has pods before its device plugin offers the GPUs.
-    private var elsewhere: [String: ObservedPod] = [:]
+    /// The pods on nodes without GPUs, by node and UID. A new node has pods before its device plugin offers the GPUs.
+    private var elsewhere: [NodeName: [String: ObservedPod]] = [:]
+    private var nodesElsewhere: [String: NodeName] = [:]
+    private var suspensions = Suspensions()
 
     /// - Parameter earlier: The history to continue.
+    /// - Parameter places: False for a dry run.
     /// - Parameter price: A node's dollars per hour.
     package init(
-        continuing earlier: History? = nil, queue: QueuePolicy, limits: History.Limits = History.Limits(),
-        price: @escaping @Sendable (NodeState) -> Double?
+        continuing earlier: History? = nil, places: Bool = false, queue: QueuePolicy,
+        limits: History.Limits = History.Limits(), price: @escaping @Sendable (NodeState) -> Double?
     ) {
-        self.history = earlier ?? History(startSeconds: 0, endSeconds: 0)
+        self.history = (earlier ?? History(startSeconds: 0, endSeconds: 0)).continued(placing: places)
         self.queue = queue
         self.limits = limits
         self.price = price
@@ -37,7 +40,15 @@ package struct HistoryRecorder: Sendable {
         guard self.hasSynced else { return nil }
         self.history.endSeconds = max(self.now, now)
         if self.history.trim(to: self.limits) { self.index() }
+        self.suspensions.trim(atSeconds: self.now)
         return self.history
+    }
+
+    /// - Parameter suspensions: Whether each changed job is suspended, by its namespace and name.
+    package mutating func take(suspensions: [PodKey: Bool], atSeconds now: Int64) {
+        for (job, isSuspended) in suspensions {
+            self.suspensions.note(job, isSuspended: isSuspended, atSeconds: max(self.now, now))
+        }
     }
 
     /// The first batch must begin with the whole cluster.
@@ -49,17 +60,19 @@ package struct HistoryRecorder: Sendable {
         }
         self.hasSynced = true
         self.history.endSeconds = max(self.now, now)
-        var hasNewNode = false
+        var arrived: [NodeName] = []
         for event in events {
             switch event {
             case .observed(let cluster): self.replaceAll(by: cluster)
             case .topologyChanged(let topology): self.take(topology)
             case .nodeChanged(let node):
-                if self.openNodes[node.name.rawValue] == nil, !node.devicePools.isEmpty { hasNewNode = true }
+                if !node.devicePools.isEmpty { arrived.append(node.name) }
                 self.take(node)
             case .nodeRemoved(let name): self.endNode(name.rawValue)
             case .podChanged(let pod): self.take(pod)
-            case .podRemoved(_, let uid): self.endPod(uid)
+            case .podRemoved(_, let uid):
+                self.suspensions.forget(uid)
+                self.endPod(uid)
             case .groupChanged(let group): self.gangs.replace(group.key, by: group)
             case .groupRemoved(let key): self.gangs.replace(key, by: nil)
             case .poolsChanged, .podRefused, .budgetsChanged, .claimChanged, .claimRemoved, .noticed, .leadershipGained,
@@ -67,8 +80,8 @@ package struct HistoryRecorder: Sendable {
                 break
             }
         }
-        guard hasNewNode else { return }
-        for pod in self.elsewhere.values.filter(self.isOnGPUNode).sorted(by: Self.isOlder) { self.take(pod) }
+        let residents = arrived.compactMap { self.elsewhere[$0] }.flatMap(\.values)
+        for pod in residents.sorted(by: Self.isOlder) { self.take(pod) }
     }
 
     private var now: Int64 { self.history.endSeconds }
@@ -85,7 +98,7 @@ package struct HistoryRecorder: Sendable {
     }
 
     private mutating func replaceAll(by cluster: ObservedCluster) {
-        (self.gangs, self.elsewhere) = (GangDirectory(cluster.groups), [:])
+        (self.gangs, self.elsewhere, self.nodesElsewhere) = (GangDirectory(cluster.groups), [:], [:])
         self.take(cluster.topology)
         for name in Set(self.openNodes.keys).subtracting(cluster.nodes.map(\.name.rawValue)) { self.endNode(name) }
         for uid in Set(self.openPods.keys).subtracting(cluster.pods.map(\.uid)) { self.endPod(uid) }
@@ -126,23 +139,30 @@ package struct HistoryRecorder: Sendable {
     }
 
     /// Whether the pod has a node, or lacks nothing else. A pod that waits for Berth gets no node in a dry run.
-    private static func isSubmitted(_ pod: ObservedPod) -> Bool {
+    private func isSubmitted(_ pod: ObservedPod) -> Bool {
         switch pod.state.schedulingPhase {
         case .bound: return true
         case .gatedElsewhere, .invalid: return false
         case .pending, .foreignScheduler:
             if case .unavailable = pod.state.constraints.volumes { return false }
-            return pod.mechanism == .scheduler && !pod.state.isTerminating
+            return (pod.mechanism == .scheduler || self.history.isAfterSwitch) && !pod.state.isTerminating
         }
     }
 
     private mutating func take(_ pod: ObservedPod) {
         var state = pod.state
-        guard state.standIn == nil, Self.isSubmitted(pod) else { return self.endPod(pod.uid) }
+        if case .gatedElsewhere = state.schedulingPhase, state.standIn == nil, state.deviceCount > 0 {
+            self.suspensions.noteGated(pod.uid, atSeconds: self.now)
+        }
+        guard state.standIn == nil, self.isSubmitted(pod) else { return self.endPod(pod.uid) }
         if state.deviceCount == 0 {
-            guard state.node != nil, !state.requests.isEmpty else { return }
-            self.elsewhere[pod.uid] = self.isOnGPUNode(pod) ? nil : pod
-            guard self.isOnGPUNode(pod) else { return }
+            guard let node = state.node, !state.requests.isEmpty else { return }
+            guard self.isOnGPUNode(pod) else {
+                self.elsewhere[node, default: [:]][pod.uid] = pod
+                self.nodesElsewhere[pod.uid] = node
+                return
+            }
+            self.forgetElsewhere(pod.uid)
         }
         if pod.isPinnedByUs { state.dropPin() }
         let index = self.openPods[pod.uid] ?? self.history.pods.count
@@ -151,6 +171,9 @@ package struct HistoryRecorder: Sendable {
             isNew
             ? RecordedPod(uid: pod.uid, shapeIndex: 0, creationSeconds: state.creationSeconds, submitSeconds: self.now)
             : self.history.pods[index]
+        if isNew {
+            record.suspendedSeconds = self.suspensions.takeSeconds(of: state, uid: pod.uid, atSeconds: self.now)
+        }
         var gang = self.gangs.gang(of: state).map(self.gangs.groups(of:)) ?? []
         if gang.first?.hasIndependentMembers == true { gang = [] }
         // Later changes follow from the placement: a new volume gets a zone, and a gang shrinks as its pods finish.
@@ -173,8 +196,14 @@ package struct HistoryRecorder: Sendable {
         return self.history.shapes.count - 1
     }
 
+    private mutating func forgetElsewhere(_ uid: String) {
+        guard let node = self.nodesElsewhere.removeValue(forKey: uid) else { return }
+        self.elsewhere[node]?[uid] = nil
+        if self.elsewhere[node]?.isEmpty == true { self.elsewhere[node] = nil }
+    }
+
     private mutating func endPod(_ uid: String) {
-        self.elsewhere[uid] = nil
+        self.forgetElsewhere(uid)
         if let index = self.openPods.removeValue(forKey: uid) { self.history.pods[index].endSeconds = self.now }
     }
 }

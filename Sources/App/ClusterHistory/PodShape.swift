@@ -30,6 +30,11 @@ package struct PodShape: Codable, Hashable, Sendable {
     /// The number of pods that its gang needs; nil if that is not declared.
     package var gangMinimum: Int?
     var gangTopology: [Closeness]
+    // Older histories lack the following.
+    var stop: StoredStop?
+    var preferences: [StoredPreference]?
+    /// Whether a spread or an affinity, required or preferred, looks at other pods. Nil if none does.
+    package var looksAtOtherPods: Bool?
 
     /// - Parameter gang: The groups of the pod's gang, the top-level group first.
     init(_ pod: PodState, owner: String, gang: [PodGroup], topology: Topology) {
@@ -48,6 +53,11 @@ package struct PodShape: Codable, Hashable, Sendable {
         self.estimateSeconds = time.estimateSeconds
         (self.isService, self.isDaemon) = (time.isService, pod.isDaemonOrStaticPod)
         self.claimsDevices = pod.claimsDevices
+        if pod.deviceCount > 0 {
+            let preferences = rules.preferredNodeAffinity.map(StoredPreference.init)
+            (self.stop, self.preferences) = (StoredStop(pod), preferences.isEmpty ? nil : preferences)
+            self.looksAtOtherPods = pod.looksAtOtherPods ? true : nil
+        }
         self.hasOtherRules =
             pod.followsOtherPods || pod.keepsOthersAway || pod.hasHostPorts || pod.claimedDeviceCount > 0
             || rules.volumeUses.contains(where: \.isDecidedClusterWide) || !rules.nodeFeatures.isEmpty
@@ -67,6 +77,7 @@ package struct PodShape: Codable, Hashable, Sendable {
         rules.tolerations = self.tolerations.map(\.value)
         let selectors = self.affinities.map { NodeSelector($0.map(\.value)) }
         rules.requiredNodeAffinity = selectors.first
+        rules.preferredNodeAffinity = (self.preferences ?? []).map(\.value)
         if selectors.count > 1 { rules.volumes = .nodes(Array(selectors.dropFirst())) }
         var pod = PodState(
             key: PodKey(namespace: self.namespace, name: name), labels: [Self.ownerLabel: self.owner],
@@ -77,6 +88,7 @@ package struct PodShape: Codable, Hashable, Sendable {
         pod.runTime = RunTime(
             limitSeconds: self.limitSeconds?.clamped(to: 1...1 << 32),
             estimateSeconds: self.estimateSeconds?.clamped(to: 1...1 << 32), isService: self.isService)
+        self.stop?.apply(to: &pod)
         return pod
     }
 

@@ -9,6 +9,8 @@ package struct RecordedPod: Codable, Equatable, Sendable {
     package var creationSeconds: Int64
     /// Since when a scheduler could place the pod. The time behind a scheduling gate comes before.
     package var submitSeconds: Int64
+    /// How long the pod's job was suspended, or the pod was gated, before that. Nil if it was not.
+    package var suspendedSeconds: Int64?
     package var boundSeconds: Int64?
     package var node: String?
     /// When the pod finished or was deleted.

@@ -48,6 +48,17 @@ struct StoredTerm: Codable, Hashable, Sendable {
     var value: NodeSelectorTerm { NodeSelectorTerm(labels: self.labels.map(\.value), fields: self.fields.map(\.value)) }
 }
 
+struct StoredPreference: Codable, Hashable, Sendable {
+    var weight: Int
+    var term: StoredTerm
+
+    init(_ preference: Weighted<NodeSelectorTerm>) {
+        (self.weight, self.term) = (preference.weight, StoredTerm(preference.term))
+    }
+
+    var value: Weighted<NodeSelectorTerm> { Weighted(weight: self.weight.clamped(to: 1...100), term: self.term.value) }
+}
+
 struct StoredRequirement: Codable, Hashable, Sendable {
     var key: String
     var isNegated = false

@@ -309,6 +309,7 @@ public actor Controller {
         self.metrics.set(.findings, to: Double(self.observer.findingCount))
         self.findingLog.write(self.observer.recentFindings, to: self.journal, atMillis: self.nowMillis)
         self.noteKueue(changes)
+        self.options.onSuspensions?(changes.suspensions)
         self.options.onChanges?(events)
         self.noteWork(watch, .imports)
         self.apply(events)

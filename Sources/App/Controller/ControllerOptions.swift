@@ -1,4 +1,5 @@
 package import ControlLoop
+package import SchedulingModel
 
 /// The settings of a controller that are not in `berth.yaml`.
 public struct ControllerOptions: Sendable {
@@ -24,6 +25,8 @@ public struct ControllerOptions: Sendable {
     package var spendingInterval = Duration.seconds(30)
     /// Called with the changes of the cluster, before the loop gets them.
     package var onChanges: (@Sendable ([Event]) -> Void)?
+    /// Called before `onChanges` with the changed jobs, by namespace and name, and whether each is suspended.
+    package var onSuspensions: (@Sendable ([PodKey: Bool]) -> Void)?
 
     public init() {}
 }

@@ -9,7 +9,7 @@ import Synchronization
 package typealias HistoryComparer =
     @Sendable (History, BerthConfiguration, _ progress: (String) -> Void) throws -> [ComparisonFormat: String]
 
-/// The routes of a dry run's history and of its comparison.
+/// The routes of the history and of its comparison.
 ///
 /// A replay may take minutes. It runs on request, one at a time, and all clients share its result.
 final class ComparisonPages: Sendable {

@@ -33,7 +33,7 @@ package struct ControllerRun {
         let leaseNamespace: String?
         let dryRun: Bool
         package var historyFolder: String?
-        /// With this, a dry run keeps a history.
+        /// With this, the controller keeps a history.
         package var compare: HistoryComparer?
 
         package init(
@@ -72,7 +72,10 @@ package struct ControllerRun {
         let comparison = try await self.comparison(settings, journal)
         var options = self.options(access, buying)
         options.servesExtender = extender != nil
-        options.onChanges = comparison?.keeper.take
+        if let keeper = comparison?.keeper {
+            options.onChanges = { keeper.take($0) }
+            options.onSuspensions = { keeper.take(suspensions: $0) }
+        }
         let controller = Controller(client, configuration: settings, options: options, journal: journal)
         controller.metrics.set(.buildInfo, [self.request.version, self.request.commit], to: 1)
         let feed = extender.map {
@@ -135,8 +138,9 @@ package struct ControllerRun {
     private func comparison(
         _ settings: BerthConfiguration, _ journal: Journal
     ) async throws(InputError) -> ComparisonPages? {
-        guard self.request.dryRun, let compare = self.request.compare else { return nil }
-        let keeper = try await HistoryKeeper(folder: self.request.historyFolder, settings: settings, journal: journal)
+        guard let compare = self.request.compare else { return nil }
+        let keeper = try await HistoryKeeper(
+            folder: self.request.historyFolder, places: !self.request.dryRun, settings: settings, journal: journal)
         return ComparisonPages(keeper, settings: settings, compare: compare)
     }
 

@@ -16,7 +16,7 @@ import Musl
 import Darwin
 #endif
 
-/// Keeps a dry run's history within its limits. With a folder, it also saves the history each minute and at shutdown.
+/// Keeps the history within its limits. With a folder, it also saves the history each minute and at shutdown.
 final class HistoryKeeper: Service, Sendable {
     private let recorder: Mutex<HistoryRecorder>
     private let path: String?
@@ -27,14 +27,17 @@ final class HistoryKeeper: Service, Sendable {
     private let thread = Background("history")
 
     /// Continues the folder's history. A file that is not valid is renamed, and a new history begins.
-    init(folder: String?, settings: BerthConfiguration, journal: Journal) async throws(InputError) {
+    ///
+    /// - Parameter places: False for a dry run.
+    init(folder: String?, places: Bool = false, settings: BerthConfiguration, journal: Journal) async throws(InputError)
+    {
         let path = folder.map { "\($0)/history.json" }
         self.lock = if let folder { try await Self.prepare(folder) } else { nil }
         let hadFile = path.map { FileManager.default.fileExists(atPath: $0) } ?? false
         let earlier = try path.flatMap { path throws(InputError) in try Self.read(path, journal) }
         let prices = NodePrices(NodePoolBuilder(configuration: settings, topology: Topology()).pools().pools)
         self.recorder = Mutex(
-            HistoryRecorder(continuing: earlier, queue: settings.queue) { node in
+            HistoryRecorder(continuing: earlier, places: places, queue: settings.queue) { node in
                 prices.dollarsPerHour(of: node) ?? Self.priceOfCards(of: node, prices)
             })
         self.hasLostHistory = hadFile && earlier == nil
@@ -57,6 +60,10 @@ final class HistoryKeeper: Service, Sendable {
     }
 
     func take(_ events: [Event]) { self.recorder.withLock { $0.take(events, atSeconds: Self.now) } }
+
+    func take(suspensions: [PodKey: Bool]) {
+        self.recorder.withLock { $0.take(suspensions: suspensions, atSeconds: Self.now) }
+    }
 
     /// The content of the history's file.
     func bytes() async -> [UInt8]? { await self.thread.run { try? self.history?.bytes() } }
@@ -90,7 +97,7 @@ final class HistoryKeeper: Service, Sendable {
             throw InputError(path: folder, found: "no folder that Berth may write to", expected: "one for the history")
         }
         guard let lock = await FolderLock(folder) else {
-            throw InputError(path: folder, found: "a folder that another dry run uses", expected: "one for each")
+            throw InputError(path: folder, found: "a folder that another controller uses", expected: "one for each")
         }
         return lock
     }
