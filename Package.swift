@@ -272,8 +272,8 @@ let package = Package(
         tests(
             "ComparingTests",
             imports: [
-                "ClusterHistory", "CommandIO", "Comparing", "ControlLoop", "SchedulingCycle", "SchedulingModel",
-                "TestSupport",
+                "BerthSettings", "ClusterHistory", "CommandIO", "Comparing", "ControlLoop", "SchedulingCycle",
+                "SchedulingModel", "TestSupport",
             ]),
         tests(
             "ControlLoopTests",

@@ -19,11 +19,13 @@ final class ComparisonPagesTests {
 
     deinit { try? FileManager.default.removeItem(atPath: self.folder) }
 
-    /// Starts a dry run, reads its comparison, and stops it.
-    private func comparison() async throws -> JSONTree? {
-        let keeper = try await HistoryKeeper(folder: self.folder, settings: BerthConfiguration(), journal: .silent)
+    /// Starts a controller, reads its comparison, and stops it.
+    private func comparison(places: Bool = false) async throws -> JSONTree? {
+        let keeper = try await HistoryKeeper(
+            folder: self.folder, places: places, settings: BerthConfiguration(), journal: .silent)
         var options = ControllerOptions()
-        (options.isDryRun, options.onChanges) = (true, keeper.take)
+        options.isDryRun = true
+        options.onChanges = { keeper.take($0) }
         let controller = Controller(self.client, options: options)
         let (running, saving) = (Task { try await controller.run() }, Task { await keeper.run() })
         defer { running.cancel() }
@@ -53,6 +55,14 @@ final class ComparisonPagesTests {
             _ in
         }
         #expect(response.standardOutput.contains("1 job, including 0 gangs, on 1 GPU node"))
+    }
+
+    @Test("the folder's history goes on after the switch")
+    func afterTheSwitch() async throws {
+        try await self.client.create(try #require(JSONTree(parsing: Manifest.node("n"))), in: .nodes)
+        #expect(try await self.comparison()?["result"]?["note"] == nil)
+        let result = try await self.comparison(places: true)?["result"]
+        #expect(result?["note"]?.string?.hasPrefix("The prediction is the replay of the dry run") == true)
     }
 
     @Test("an invalid file is kept beside the new history")

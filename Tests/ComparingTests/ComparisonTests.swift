@@ -63,13 +63,14 @@ struct ComparisonTests {
         #expect(try story.comparison()["meanWaitSeconds"] == [900, 900])
     }
 
-    @Test("the time behind a scheduling gate is no wait")
+    @Test("the time behind a scheduling gate is reported, but is no wait")
     func gate() throws {
         var (story, gated) = (Story(.a), PodState.gpu("pod", count: 1))
         gated.schedulingPhase = .gatedElsewhere(gate: "kueue.x-k8s.io/admission")
         story.add(gated, at: 10)
         story.add(.gpu("pod", count: 1), at: 500, bound: ("a", 500), end: 600)
-        #expect(try story.comparison()["meanWaitSeconds"] == [0, 0])
+        let comparison = try story.comparison()
+        #expect(comparison["meanWaitSeconds"] == [0, 0] && comparison["meanSuspendedSeconds"] == [490, 490])
     }
 
     @Test("the early member of a gang is idle if it ends with the others", arguments: [(7300, 8.0), (3700, 4.0)])

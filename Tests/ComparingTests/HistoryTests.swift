@@ -1,5 +1,6 @@
 import CommandIO
 import ControlLoop
+import SchedulingCycle
 import SchedulingModel
 import TestSupport
 import Testing
@@ -39,6 +40,42 @@ struct HistoryTests {
         #expect(history.nodes.count == 1 && history.pods.map(\.endSeconds) == [Story.epoch + 3700, nil])
         let comparison = try second.comparison(continuing: earlier)
         #expect(comparison["longestWaitSeconds"] == [80, 80] && comparison.assumes("60 min in all"))
+    }
+
+    @Test("keeps the longest dry run through a switch, a pause and another switch")
+    func pause() throws {
+        var history = try self.story.history(until: 1000)
+        let dryRun = history
+        for (start, places) in [(2000, true), (3000, false), (4000, true), (5000, true)] as [(Int64, Bool)] {
+            var next = Story(.a)
+            (next.places, next.events[0].seconds) = (places, start)
+            history = try next.history(until: start + 100, continuing: history)
+            #expect(history.isAfterSwitch == places && history.dryRun == dryRun)
+        }
+        #expect(history.startSeconds == Story.epoch + 4000 && history.gaps.count == 1)
+    }
+
+    @Test("records a pod that waits for Berth only after the switch", arguments: [true, false])
+    func gatedPod(places: Bool) throws {
+        var (story, pod) = (Story(.a), Story.observed(.gpu("gated", count: 1)))
+        (story.places, pod.mechanism) = (places, .gate)
+        story.events.append((10, .podChanged(pod)))
+        #expect(try story.history(until: 100).pods.map(\.submitSeconds) == (places ? [Story.epoch + 10] : []))
+    }
+
+    @Test("gives a job's suspension to its first pods, and not to a retry")
+    func suspension() {
+        var recorder = HistoryRecorder(queue: .standard) { _ in nil }
+        recorder.take(Story(.a).events.map(\.event), atSeconds: 100)
+        let job = PodKey(namespace: "ml", name: "train")
+        recorder.take(suspensions: [job: true], atSeconds: 110)
+        recorder.take(suspensions: [job: false], atSeconds: 155)
+        for seconds: Int64 in [156, 900] {
+            var pod = PodState.gpu("train-\(seconds)", count: 1)
+            pod.controllerName = "train"
+            recorder.take([.podChanged(Story.observed(pod))], atSeconds: seconds)
+        }
+        #expect(recorder.history(atSeconds: 1000)?.pods.map(\.suspendedSeconds) == [45, nil])
     }
 
     @Test(

@@ -1,3 +1,4 @@
+import BerthSettings
 import ControlLoop
 import SchedulingCycle
 import SchedulingModel
@@ -14,6 +15,8 @@ struct Story {
 
     var events: [(seconds: Int64, event: Event)]
     var limits = History.Limits()
+    var settings = BerthConfiguration()
+    var places = false
 
     init(_ nodes: NodeState...) {
         self.events = [(0, .observed(ObservedCluster(nodes: nodes, topology: Self.topology)))]
@@ -43,7 +46,8 @@ struct Story {
 
     /// The history, written to its file and read again.
     func history(until end: Int64, continuing earlier: History? = nil) throws -> History {
-        var recorder = HistoryRecorder(continuing: earlier, queue: .standard, limits: self.limits) { _ in 8 }
+        var recorder = HistoryRecorder(continuing: earlier, places: self.places, queue: .standard, limits: self.limits)
+        { _ in 8 }
         for (seconds, event) in self.events.sorted(by: { $0.seconds < $1.seconds }) where seconds <= end {
             recorder.take([event], atSeconds: Self.epoch + seconds)
         }
@@ -52,9 +56,13 @@ struct Story {
     }
 
     func comparison(until end: Int64 = 10_000, continuing earlier: History? = nil) throws -> Comparison {
+        try self.comparison(of: self.history(until: end, continuing: earlier))
+    }
+
+    func comparison(of history: History) throws -> Comparison {
         var configuration = ControlLoopConfiguration()
         (configuration.planner.queue, configuration.planner.preempts) = (.standard, true)
-        return try Comparison(self.history(until: end, continuing: earlier), configuration: configuration)
+        return try Comparison(history, configuration: configuration, settings: self.settings)
     }
 }
 
@@ -66,7 +74,7 @@ extension NodeState {
 extension Comparison {
     /// The observed value and Berth's, with two decimals.
     subscript(key: String) -> [Double?] {
-        let figure = self.figures.first { $0.key == key }
+        let figure = (self.bills + self.figures).first { $0.key == key }
         return [figure?.observed, figure?.berth].map { $0.map { ($0 * 100).rounded() / 100 } }
     }
 

@@ -4,19 +4,19 @@ import CommandIO
 import Comparing
 import ControllerServices
 
-/// `berth compare`: asks a dry run for its comparison, or replays a saved history.
+/// `berth compare`: asks a controller for its comparison, or replays a saved history.
 struct CompareCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "compare",
-        abstract: "Compares what a dry run has seen with what Berth would have done.",
+        abstract: "Compares the observed bill and waits with Berth's, before and after the switch.",
         discussion: """
               berth compare --controller http://localhost:8080
               berth compare -f history.json --config berth.yaml
 
-            Exit codes: 0 compared, 64 usage, 65 bad input or no dry run, 69 no controller reachable.
+            Exit codes: 0 compared, 64 usage, 65 bad input, 69 no controller reachable.
             """)
 
-    @Option(help: "The dry run's address: http://HOST:PORT.")
+    @Option(help: "The controller's address: http://HOST:PORT.")
     var controller: String?
 
     @Option(

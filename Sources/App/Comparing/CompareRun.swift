@@ -10,7 +10,9 @@ package enum CompareRun {
     package static func texts(
         of history: History, settings: BerthConfiguration, progress: (String) -> Void
     ) throws -> [ComparisonFormat: String] {
-        let comparison = try Comparison(history, configuration: ControlLoopConfiguration(settings), progress: progress)
+        let comparison = try Comparison(
+            history, configuration: ControlLoopConfiguration(replaying: settings), settings: settings,
+            progress: progress)
         return Dictionary(uniqueKeysWithValues: ComparisonFormat.allCases.map { ($0, comparison.text(as: $0)) })
     }
 

@@ -5,7 +5,9 @@ import PlanReport
 import Primitives
 
 extension Comparison {
-    private static let plots: [(key: String, title: String, measure: Timeline.Measure)] = [
+    private typealias Plot = (key: String, title: String, measure: Timeline.Measure)
+
+    private static let plots: [Plot] = [
         ("waitingJobs", "Waiting jobs", .waitingJobs), ("idleGPUs", "GPUs idle while jobs waited", .idleGPUs),
         ("workingGPUs", "GPUs at work", .workingGPUs), ("nodesInUse", "Nodes in use", .nodesInUse),
     ]
@@ -20,21 +22,18 @@ extension Comparison {
 
     /// The answer, and what qualifies it.
     var headline: (answer: String, detail: String) {
+        if self.work.autoscaling.buys, !self.work.span.isEmpty { return self.billHeadline }
         guard !self.work.jobs.isEmpty, let wait = self.figures.first else {
+            if let packing, !self.work.span.isEmpty {
+                return ("Berth would have left the running services in place.", packing)
+            }
             return ("There is nothing to compare yet.", "The history has no new GPU job that Berth can replay.")
         }
-        func titles(_ verdict: Figure.Verdict) -> String? {
-            let titles = self.figures.filter { $0.verdict == verdict && $0.key != "idleUSD" }.map(\.title)
-            let word = verdict == .better ? "Better" : "Worse"
-            return titles.isEmpty ? nil : "\(word): \(AmountText.list(titles, limit: 2))."
-        }
-        guard let better = titles(.better) else {
-            return ("Berth would have gained nothing on these jobs.", titles(.worse) ?? "")
+        guard let better = self.titles(.better) else {
+            return ("Berth would have gained nothing on these jobs.", self.titles(.worse) ?? "")
         }
         let answer = "With Berth, jobs would have waited \(wait.verdict == .same ? "as long" : wait.change) on average."
-        let evictions =
-            self.evictedCount > 0 ? "Berth would have evicted \(AmountText.count(self.evictedCount, "job"))." : nil
-        let costs = [titles(.worse), evictions].compactMap(\.self)
+        let costs = self.costs
         return switch wait.verdict {
         case .better: (answer, costs.isEmpty ? "No figure is clearly worse." : costs.joined(separator: " "))
         case .same: (answer, ([better] + costs).joined(separator: " "))
@@ -42,45 +41,93 @@ extension Comparison {
         }
     }
 
+    private var billHeadline: (answer: String, detail: String) {
+        if let share = self.shortfall(of: self.berth) {
+            return (
+                "Berth would have done only \(NumberText.number(100 * share, 0)) % of this work in the same time.",
+                "So there is no bill to compare. Check the limits of the pools."
+            )
+        }
+        let bills = self.bills.filter { $0.berth != nil }
+        let amounts = bills.map { "\($0.text($0.berth))\($0.title.dropFirst("Berth".count))" }
+        let observed = bills.first.map { $0.text($0.observed) } ?? "-"
+        let saving = bills.contains { $0.verdict == .better } ? [] : ["That saves nothing."]
+        return (
+            "The GPU nodes cost \(observed). Berth would have paid \(amounts.joined(separator: ", or ")).",
+            (saving + self.costs).joined(separator: " ")
+        )
+    }
+
+    private func titles(_ verdict: Figure.Verdict) -> String? {
+        // Small machines make more node-hours, so a replay that buys is judged by its bill.
+        let skipped = self.work.autoscaling.buys ? ["idleUSD", "nodeHoursInUse"] : ["idleUSD"]
+        let titles = self.figures.filter { $0.verdict == verdict && $0.isShown && !skipped.contains($0.key) }.map(
+            \.title)
+        let word = verdict == .better ? "Better" : "Worse"
+        return titles.isEmpty ? nil : "\(word): \(AmountText.list(titles, limit: 2))."
+    }
+
+    private var costs: [String] {
+        let evictions =
+            self.evictedCount > 0 ? "Berth would have evicted \(AmountText.count(self.evictedCount, "job"))." : nil
+        return [self.titles(.worse), evictions].compactMap(\.self)
+    }
+
     private var summary: String {
         let (jobs, gangs) = (AmountText.count(self.work.jobs.count, "job"), AmountText.count(self.gangs.count, "gang"))
-        return "\(jobs), including \(gangs), on \(AmountText.count(self.work.nodes.count, "GPU node")) "
+        let replicas = self.work.jobs.count(where: self.work.isService)
+        let services = replicas > 0 ? " and \(AmountText.count(replicas, "service replica"))" : ""
+        let work = self.work.jobs.isEmpty ? "No new jobs" : "\(jobs), including \(gangs)\(services),"
+        return "\(work) on \(AmountText.count(self.work.nodes.count, "GPU node")) "
             + "in \(Figure.duration(Double(self.work.span.count)))"
+    }
+
+    /// What is said below the bills.
+    private var notes: [String] {
+        [self.billNote, self.packing == self.headline.detail ? nil : self.packing].compactMap(\.self)
     }
 
     private var lines: [String] {
         let (answer, detail) = self.headline
-        var lines = [
+        var lines = self.result?.lines ?? []
+        lines += [
             detail.isEmpty ? answer : "\(answer) \(detail)",
             "\(self.summary), until \(UTCCalendar.text(secondsSince1970: self.history.endSeconds)).",
         ]
-        if let warning = self.history.warning { lines.append("Warning: \(warning).") }
+        if let warning { lines.append("Warning: \(warning).") }
+        if let first = self.bills.first {
+            let rows =
+                [["observed", first.text(first.observed), ""]]
+                + self.bills.map { [$0.title, $0.text($0.berth), $0.change] }
+            lines += [""] + TextTable.lines(["", "BILL", ""], rows, lastIsText: true)
+        }
+        lines += self.notes.map { "  \($0)" }
         if !self.work.jobs.isEmpty {
-            let rows = self.figures.map { [$0.title, $0.text($0.observed), $0.text($0.berth), $0.change] }
+            let rows = self.figures.filter(\.isShown).map {
+                [$0.title, $0.text($0.observed), $0.text($0.berth), $0.change]
+            }
             lines += [""] + TextTable.lines(["", "OBSERVED", "WITH BERTH", ""], rows, lastIsText: true)
         }
         return lines + ["", "What the replay assumes"] + self.assumptions.map { "  - \($0)" }
     }
 
-    private static func rounded(_ value: Double?) -> ReportValue {
-        value.map { .number(($0 * 10_000).rounded() / 10_000) } ?? .null
-    }
-
     private static func member(_ figure: Figure) -> ReportValue.Member {
         let members: [ReportValue.Member] = [
-            .init("title", .string(figure.title)), .init("observed", Self.rounded(figure.observed)),
-            .init("berth", Self.rounded(figure.berth)), .init("verdict", .string(figure.verdict.rawValue)),
+            .init("title", .string(figure.title)), .init("observed", .rounded(figure.observed)),
+            .init("berth", .rounded(figure.berth)), .init("verdict", .string(figure.verdict.rawValue)),
             .init("texts", .strings([figure.text(figure.observed), figure.text(figure.berth), figure.change])),
+            .init("shown", .bool(figure.isShown)),
         ]
         return .init(figure.key, .object(members))
     }
 
     private var document: ReportValue {
-        let plots = Self.plots.map { key, title, measure in
+        let price: Plot = ("usdPerHour", "Dollars per hour", .paidDollars)
+        let plots = ((self.work.autoscaling.buys ? [price] : []) + Self.plots).map { key, title, measure in
             let members: [ReportValue.Member] = [
                 .init("title", .string(title)),
-                .init("observed", .array(self.observed.timeline.means(measure).map(Self.rounded))),
-                .init("berth", .array(self.berth.timeline.means(measure).map(Self.rounded))),
+                .init("observed", .array(self.observed.timeline.means(measure).map(ReportValue.rounded))),
+                .init("berth", .array(self.berth.timeline.means(measure).map(ReportValue.rounded))),
             ]
             return ReportValue.Member(key, .object(members))
         }
@@ -97,9 +144,11 @@ extension Comparison {
             .init("answer", .string(self.headline.answer)), .init("detail", .string(self.headline.detail)),
             .init("summary", .string(self.summary)), .init("jobs", .integer(self.work.jobs.count)),
             .init("gangs", .integer(self.gangs.count)), .init("nodes", .integer(self.work.nodes.count)),
-            .init("figures", .object(self.figures.map(Self.member))), .init("assumptions", .strings(self.assumptions)),
-            .init("warning", .optional(self.history.warning)), .init("time", .object(time)),
-            .init("plots", .object(plots)),
+            .init("figures", .object((self.bills + self.figures).map(Self.member))),
+            .init("assumptions", .strings(self.assumptions)),
+            .init("warning", .optional(self.warning)), .init("time", .object(time)),
+            .init("plots", .object(plots)), .init("notes", .strings(self.notes)),
+            .init("result", self.result?.document ?? .null),
         ])
     }
 }

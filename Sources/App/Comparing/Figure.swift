@@ -1,4 +1,5 @@
 import CommandIO
+import PlanReport
 
 /// One measure of what happened and of the replay. Less is better.
 struct Figure {
@@ -14,6 +15,8 @@ struct Figure {
     let berth: Double?
     /// The difference that the replay's whole seconds and instant calls can cause.
     let noise: Double
+    /// False if only the JSON has the figure.
+    var isShown: Bool = true
 
     /// A difference counts if it exceeds the noise and a twentieth.
     var verdict: Verdict {
@@ -45,5 +48,11 @@ struct Figure {
         let units: [(size: Double, name: String)] = [(86_400, "days"), (3600, "h"), (60, "min")]
         let (size, name) = units.first { other ?? seconds >= 2 * $0.size } ?? (1, "s")
         return "\(NumberText.number(seconds / size, seconds < 10 * size ? 1 : 0)) \(name)"
+    }
+}
+
+extension ReportValue {
+    static func rounded(_ value: Double?) -> ReportValue {
+        value.map { .number(($0 * 10_000).rounded() / 10_000) } ?? .null
     }
 }

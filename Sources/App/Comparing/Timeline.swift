@@ -11,6 +11,8 @@ struct Timeline {
         case nodesInUse
         /// The prices per hour of the idle GPUs, and of the nodes in use.
         case idleDollars, nodeDollars
+        /// The price per hour of all nodes.
+        case paidDollars
     }
 
     /// GPUs are in thousandths, so that sums return to exactly zero.
@@ -19,6 +21,7 @@ struct Timeline {
         case offered(Int64, node: Int)
         case working(Int64, node: Int)
         case pod(node: Int)
+        case paid(dollars: Double)
     }
 
     private struct Load {
@@ -30,7 +33,7 @@ struct Timeline {
     private static let pointLimit: Int64 = 120
 
     let stepSeconds: Int64
-    private let span: Range<Int64>
+    let span: Range<Int64>
     private let prices: [(node: Double, thousandth: Double)]
     /// By measure and step: the integral over the step's seconds.
     private var sums: [[Double]]
@@ -39,6 +42,7 @@ struct Timeline {
     private var working: Int64 = 0
     private var free: (thousandths: Int64, dollars: Double) = (0, 0)
     private var inUse: (count: Int64, dollars: Double) = (0, 0)
+    private var paidDollars: Double = 0
 
     init(_ schedule: Schedule, _ work: ObservedWork) {
         let length = Int64(work.span.count)
@@ -46,10 +50,11 @@ struct Timeline {
         self.stepSeconds = max(1, (length + Self.pointLimit - 1) / Self.pointLimit)
         let steps = Array(repeating: 0.0, count: Int((length + self.stepSeconds - 1) / self.stepSeconds))
         self.sums = Measure.allCases.map { _ in steps }
-        self.loads = work.nodes.map { _ in Load() }
-        self.prices = work.nodes.map { ($1 ?? 0, ($1 ?? 0) / Double(1000 * max(1, $0.gpuCount))) }
+        self.loads = schedule.nodes.map { _ in Load() }
+        self.prices = schedule.nodes.map { ($1 ?? 0, ($1 ?? 0) / Double(1000 * max(1, $0.gpuCount))) }
         var edges: [(seconds: Int64, change: Change, sign: Int64)] = []
-        for (time, change) in Self.changes(schedule, work) {
+        for (whole, change) in Self.changes(schedule, work) {
+            let time = whole.clamped(to: work.span)
             edges.append((time.lowerBound, change, 1))
             edges.append((time.upperBound, change, -1))
         }
@@ -73,17 +78,18 @@ struct Timeline {
 
     private static func changes(_ schedule: Schedule, _ work: ObservedWork) -> [(Range<Int64>, Change)] {
         var changes: [(Range<Int64>, Change)] = []
-        for (record, state) in zip(work.history.nodes, work.nodeStates) where !record.isClosed {
-            guard let node = work.nodeNumbers[record.name] else { continue }
-            let time = record.startSeconds..<(record.endSeconds ?? work.span.upperBound)
-            changes.append((time, .offered(1000 * Int64(state.gpuCount), node: node)))
+        for lease in schedule.leases {
+            changes.append((lease.time, .offered(1000 * Int64(lease.openGPUCount), node: lease.node)))
+            changes.append((lease.time, .paid(dollars: lease.dollarsPerHour)))
         }
         for (job, observed) in zip(schedule.jobs, work.jobs) {
-            let size = observed.pods.reduce(0) { $0 + work.thousandths(of: $1, on: work.number(of: $1)) }
+            let size = observed.pods.reduce(0) { sum, pod in
+                sum + work.thousandths(of: pod, on: work.number(of: pod).map { work.nodes[$0].state })
+            }
             changes += job.waits.map { ($0, .waiting(size)) }
         }
         for stay in schedule.stays {
-            let size = work.thousandths(of: stay.pod, on: stay.node)
+            let size = work.thousandths(of: stay.pod, on: schedule.nodes[stay.node].state)
             guard size > 0 else { continue }
             changes += [(stay.held, .pod(node: stay.node)), (stay.worked, .working(size, node: stay.node))]
         }
@@ -96,6 +102,7 @@ struct Timeline {
         case .offered(let size, let node): self.update(node) { $0.offered += sign * size }
         case .working(let size, let node): self.update(node) { $0.working += sign * size }
         case .pod(let node): self.update(node) { $0.podCount += sign }
+        case .paid(let dollars): self.paidDollars += Double(sign) * dollars
         }
     }
 
@@ -119,6 +126,7 @@ struct Timeline {
         case .nodesInUse: Double(self.inUse.count)
         case .idleDollars: idle / Double(max(1, self.free.thousandths)) * self.free.dollars
         case .nodeDollars: self.inUse.dollars
+        case .paidDollars: max(0, self.paidDollars)
         }
     }
 

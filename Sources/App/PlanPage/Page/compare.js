@@ -1,4 +1,4 @@
-// Draws the comparison of a dry run's history with Berth's replay: the answer, the figures, and plots over time.
+// Draws the comparison of a history with Berth's replay: the answer, the bills, the figures, and plots over time.
 
 const find = selector => document.querySelector(selector);
 const amount = value => value.toLocaleString('en-US', { maximumFractionDigits: value < 100 ? 1 : 0 });
@@ -52,13 +52,35 @@ function figureRow({ title, verdict, texts }) {
   return element('tr', { class: verdict }, element('th', { scope: 'row' }, title), texts.map(text => element('td', {}, text)));
 }
 
-function drawComparison({ answer, detail, summary, warning, jobs, figures, assumptions, time, plots }) {
-  find('#when').textContent = `Dry run from ${clock(time.startSeconds)} to ${clock(time.endSeconds)}`;
-  find('#headline').append(`${answer} `, element('span', {}, detail));
-  find('#remarks').textContent = `${summary}.`;
+/** The observed bill, then each of Berth's. */
+function drawBills(bills, notes) {
+  const bill = (title, verdict, amount, change) =>
+    element('div', { class: verdict }, element('dt', {}, title), element('dd', {}, element('b', {}, amount), change));
+  if (bills.length) find('#bills dl').append(bill('Observed', 'same', bills[0].texts[0], ''));
+  find('#bills dl').append(...bills.map(({ title, verdict, texts }) => bill(title, verdict, texts[1], texts[2])));
+  find('#bills').append(...notes.map(text => element('p', {}, text)));
+  find('#bills').hidden = bills.length + notes.length === 0;
+}
+
+/** After the switch, the result leads, and the replay's answer becomes a heading. */
+function drawResult({ figures, note }, answer) {
+  find('#result tbody').append(...Object.values(figures).map(figureRow));
+  find('#result p').textContent = note;
+  find('#result h2').textContent = answer;
+  find('#result').hidden = false;
+}
+
+function drawComparison({ answer, detail, summary, warning, jobs, figures, notes, result, assumptions, time, plots }) {
+  const lead = result ?? { answer, detail, ...time };
+  find('#when').textContent = `${result ? 'With Berth' : 'Dry run'} from ${clock(lead.startSeconds)} to ${clock(lead.endSeconds)}`;
+  find('#headline').append(`${lead.answer} `, element('span', {}, lead.detail));
+  if (result) drawResult(result, `${answer} ${detail}`);
+  else find('#remarks').textContent = `${summary}.`;
+  const shown = isBill => Object.entries(figures).filter(([key, one]) => one.shown && key.startsWith('bill') === isBill).map(([, one]) => one);
+  drawBills(shown(true), result ? [...notes, `${summary}.`] : notes);
   if (warning) find('header').append(element('p', { id: 'warning' }, `Warning: ${warning}.`));
   find('#assumptions ul').append(...assumptions.map(text => element('li', {}, text)));
-  find('#figures tbody').append(...Object.values(figures).map(figureRow));
+  find('#figures tbody').append(...shown(false).map(figureRow));
   find('#figures').hidden = find('#plots').hidden = jobs === 0;
   if (time.steps.starts.length === 0) return;
   const drawn = Object.values(plots).map(values => plot(values, time, step => drawn.forEach(({ show }) => show(step))));

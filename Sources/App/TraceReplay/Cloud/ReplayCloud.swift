@@ -50,8 +50,8 @@ struct ReplayCloud {
     func machine(of node: NodeName) -> BoughtMachine? { self.position(of: node.rawValue).map { self.machines[$0] } }
 
     private func position(of name: String) -> Int? {
-        Int(name.dropFirst("machine-".count)).map { $0 - self.firstNumber }.flatMap {
-            self.running[$0] == nil ? nil : $0
+        UInt32(name.dropFirst("machine-".count)).map { Int($0) - self.firstNumber }.flatMap {
+            self.running[$0] != nil && self.id($0).rawValue == name ? $0 : nil
         }
     }
 

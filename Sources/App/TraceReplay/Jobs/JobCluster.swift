@@ -123,7 +123,8 @@ package struct JobCluster: Sendable {
     static func identify(_ group: inout PodGroup?, _ pods: inout [PodState], as name: String) {
         group?.key = PodGroupKey(namespace: pods[0].key.namespace, name: name)
         for rank in pods.indices {
-            (pods[rank].group, pods[rank].controllerName, pods[rank].labels["job"]) = (group?.key, name, name)
+            (pods[rank].group, pods[rank].labels["job"]) = (group?.key, name)
+            if pods[rank].replica == nil { pods[rank].controllerName = name }
         }
     }
 

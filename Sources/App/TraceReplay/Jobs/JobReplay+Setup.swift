@@ -44,7 +44,7 @@ extension JobReplay {
         /// How long before its end a spot machine gets a notice; 0 for none.
         var noticeSeconds: Int64 = 120
         var checkpoints = Checkpoints()
-        /// For a cluster without nodes and pools of its own.
+        /// For a cluster without nodes of its own. Its pools are built for the topology of the script.
         package var script: ReplayScript?
         /// The time between analyses unless a node has just failed or returned.
         package var calmSecondsBetweenAnalyses = JobReplay.secondsBetweenAnalyses

@@ -81,7 +81,7 @@ package struct JobReplay: LoopReplay {
         if !cluster.pools.isEmpty {
             self.cloud = ReplayCloud(
                 pools: cluster.pools, capacities: setup.spotCapacities, noticeSeconds: setup.noticeSeconds,
-                firstNumber: cluster.nodeCount)
+                firstNumber: setup.script?.nodeNames.count ?? cluster.nodeCount)
         }
         self.now = jobs.first?.submitSeconds ?? 0
         self.healthChanges =
@@ -90,14 +90,14 @@ package struct JobReplay: LoopReplay {
             .sorted { $0.seconds < $1.seconds }[...]
         let nodes = (0..<cluster.nodeCount).map { cluster.node($0) }
         for (index, node) in nodes.enumerated() { self.nodeByName[node.name] = index }
+        let topology = setup.script?.topology ?? cluster.topology
         self.events = [
-            .leadershipGained,
-            .observed(ObservedCluster(nodes: nodes, topology: cluster.topology, pools: cluster.pools)),
+            .leadershipGained, .observed(ObservedCluster(nodes: nodes, topology: topology, pools: cluster.pools)),
         ]
         guard let script = setup.script else { return }
         self.script = script
         self.nodeByName = Dictionary(uniqueKeysWithValues: zip(script.nodeNames, 0...))
-        self.events.append(.topologyChanged(script.topology))
+        if self.cloud != nil { self.now = min(script.startSeconds, jobs.first?.submitSeconds ?? .max) }
     }
 
     /// In the order of their numbers.
@@ -121,7 +121,8 @@ package struct JobReplay: LoopReplay {
             let next =
                 [self.nextChangeSeconds, self.nextLoopSeconds, self.cloud?.nextChange(afterSeconds: self.now)]
                 .compactMap(\.self).min() ?? .max
-            if self.arrivedCount == self.outcomes.count, self.attempts.isEmpty,
+            // The machines of a script are paid for until its end.
+            if self.arrivedCount == self.outcomes.count, self.attempts.isEmpty, self.script == nil || self.cloud == nil,
                 self.cloud?.isEmpty != false || next > lastChange + Self.closingSeconds
             {
                 self.cloud?.close(atSeconds: self.now)
@@ -169,7 +170,9 @@ package struct JobReplay: LoopReplay {
     private mutating func show(_ events: [Event]) {
         for event in events {
             if case .nodeRemoved(let name) = event {
-                let residents = self.attempts.filter { $0.value.pods.contains { $0.state.node == name } }
+                let residents = self.attempts.filter {
+                    $0.value.pods.contains { $0.state.node == name && self.jobByPod[$0.state.key] != nil }
+                }
                 for job in residents.keys.sorted() { self.restart(job, because: .interrupted) }
                 self.nodeByName[name] = nil
             } else if case .nodeChanged(let node) = event {
@@ -182,7 +185,9 @@ package struct JobReplay: LoopReplay {
     private mutating func followScript() {
         for step in self.script?.takeSteps(atSeconds: self.now) ?? [] {
             switch step {
-            case .show(let event): self.events.append(event)
+            case .show(let event):
+                if case .podRemoved(let key, _) = event { self.jobByPod[key] = nil }
+                self.events.append(event)
             case .delete(let job):
                 self.stopRun(of: job)
                 self.deletePods(of: job)
@@ -234,6 +239,7 @@ package struct JobReplay: LoopReplay {
             pod.state.nominatedNode = nil
             pod.state.runTime.startSeconds = Self.epochSeconds + self.now
             pod.state.holdDevices(of: assignment)
+            pod.state.replica?.isReady = true
             (pod.state.runTime.borrowedUntilSeconds, pod.followsMove) = (
                 assignment.borrowedUntilSeconds, assignment.followsMove
             )
@@ -323,7 +329,7 @@ package struct JobReplay: LoopReplay {
         if self.cloud != nil || hasGuarantees || self.outcomes[job].job.isRestartable != nil {
             JobCluster.identify(&group, &states, as: "job-\(JobCluster.padded(job))")
         }
-        if self.cloud != nil { self.cluster.prepareForPools(&group, &states) }
+        if self.cloud != nil, self.script == nil { self.cluster.prepareForPools(&group, &states) }
         let segments = self.cluster.divide(&group, &states, of: self.outcomes[job].job)
         if self.script == nil {
             self.outcomes[job].setStopCost(

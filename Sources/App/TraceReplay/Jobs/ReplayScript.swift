@@ -34,6 +34,8 @@ package struct ReplayScript: Sendable {
     let topology: Topology
     /// By their numbers in the outcomes.
     let nodeNames: [NodeName]
+    /// Pools keep their minimums from here on, even if the first job comes later.
+    let startSeconds: Int64
     /// The replay ends here, even if jobs still wait. The runs of its outcomes may end later.
     let endSeconds: Int64
     private let workloads: [Workload]
@@ -46,7 +48,7 @@ package struct ReplayScript: Sendable {
     /// - Parameter events: The changes of nodes, and of pods that are no job's. Those of one time keep their order.
     package init(
         workloads: [Workload], events: [(seconds: Int64, event: Event)], nodeNames: [NodeName], topology: Topology,
-        endSeconds: Int64
+        span: Range<Int64>
     ) {
         var steps = events.map { (seconds: $0.seconds, step: Step.show($0.event)) }
         for (job, workload) in workloads.enumerated() {
@@ -56,7 +58,7 @@ package struct ReplayScript: Sendable {
         self.workloads = workloads
         self.nodeNames = nodeNames
         self.topology = topology
-        self.endSeconds = endSeconds
+        (self.startSeconds, self.endSeconds) = (span.lowerBound, span.upperBound)
     }
 
     var nextSeconds: Int64? { [self.steps.first?.seconds, self.earlyEnds.last?.seconds].compactMap(\.self).min() }

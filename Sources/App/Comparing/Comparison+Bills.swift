@@ -1,0 +1,66 @@
+import CommandIO
+import SchedulingModel
+import TraceReplay
+
+extension Comparison {
+    /// A replay that does less than this share of the observed work is not cheaper, whatever it costs.
+    private static let leastWorkShare: Double = 0.95
+
+    /// The observed bill beside each of Berth's. Empty if no node has a price.
+    var bills: [Figure] {
+        guard self.observed.billUSD != nil else { return [] }
+        guard self.work.autoscaling.buys else { return [self.bill("billUSD", "with Berth", self.berth)] }
+        let onDemand = self.onDemand.map { self.bill("billOnDemandUSD", "Berth on demand", $0) }
+        let hasSpot = !JobCluster(nodeCount: 0, pools: self.work.autoscaling.pools).spotZones.isEmpty
+        return [onDemand, hasSpot ? self.bill("billWithSpotUSD", "Berth with spot", self.berth) : nil].compactMap(
+            \.self)
+    }
+
+    /// The share of the observed work that a replay has done, if that is too little for a bill.
+    func shortfall(of side: Side) -> Double? {
+        let share = side.gpuHours / self.observed.gpuHours
+        return self.work.autoscaling.buys && share < Self.leastWorkShare ? share : nil
+    }
+
+    private func bill(_ key: String, _ title: String, _ side: Side) -> Figure {
+        Figure(
+            key: key, title: title, unit: .dollars, observed: self.observed.billUSD,
+            berth: self.shortfall(of: side) == nil ? side.billUSD : nil, noise: 0.05)
+    }
+
+    /// What the bills rest on.
+    var billNote: String? {
+        guard !self.bills.isEmpty else { return nil }
+        guard self.work.autoscaling.buys else {
+            return self.work.autoscaling.keptCount > 0
+                ? "No pool can replace the nodes that could leave, so the bill is the same. Give Berth pools for their pods."
+                : "No autoscaler removes these nodes, so the bill is the same. Fewer nodes in use save money only if you "
+                    + "remove the others."
+        }
+        let gap = self.onDemand.flatMap(self.shortfall).map { _ in "The pools cannot run all this work on demand." }
+        let sentences = [self.market, self.shortfall(of: self.berth) == nil ? gap : nil].compactMap(\.self)
+        return sentences.isEmpty ? nil : sentences.joined(separator: " ")
+    }
+
+    private var market: String? {
+        guard self.work.autoscaling.pools.contains(where: { $0.offerings.contains { $0.key.capacityType == .spot } })
+        else { return "The pools offer no spot machines." }
+        var (all, spot, paid, list, isGuessed) = (0.0, 0.0, 0.0, 0.0, false)
+        for machine in self.berth.schedule.machines {
+            let seconds = Double((machine.launchSeconds..<machine.endSeconds).clamped(to: self.work.span).count)
+            let offering = machine.offering
+            all += seconds * Double(machine.gpuCount)
+            guard offering.key.capacityType == .spot else { continue }
+            spot += seconds * Double(machine.gpuCount)
+            paid += seconds * Double(offering.pricePerHourMicroUSD)
+            list += seconds * Double(offering.onDemandPerHourMicroUSD ?? offering.pricePerHourMicroUSD)
+            isGuessed = isGuessed || offering.isPriceEstimated
+        }
+        guard spot > 0, list > 0 else {
+            return "Berth buys no spot: it costs no less, or this work cannot bear a stop."
+        }
+        return "Spot has \(NumberText.number(100 * spot / all, 0)) % of the bought GPU time, at "
+            + "\(isGuessed ? "~" : "")\(NumberText.number(100 * paid / list, 0)) % of the price on demand. It is assumed "
+            + "never to sell out or be reclaimed, so that bill is the best case."
+    }
+}

@@ -1,0 +1,31 @@
+/// What happened in a history, or in one of its replays.
+struct Side {
+    let schedule: Schedule
+    let timeline: Timeline
+
+    init(_ schedule: Schedule, _ work: ObservedWork) {
+        self.schedule = schedule
+        self.timeline = Timeline(schedule, work)
+    }
+
+    private var waits: [Int] { self.schedule.jobs.map(\.waitSeconds).sorted() }
+
+    var meanWaitSeconds: Double? { self.waits.mean }
+
+    var p95WaitSeconds: Double? { self.waits.dropLast(self.schedule.jobs.count / 20).last.map(Double.init) }
+
+    var longestWaitSeconds: Double? { self.waits.last.map(Double.init) }
+
+    var gpuHours: Double { self.timeline.total(.workingGPUs) }
+
+    /// Nil if no node has a price.
+    var billUSD: Double? {
+        self.schedule.nodes.contains { $0.dollarsPerHour != nil } ? self.timeline.total(.paidDollars) : nil
+    }
+
+    var usdPerGPUHour: Double? { self.gpuHours > 0 ? self.billUSD.map { $0 / self.gpuHours } : nil }
+}
+
+extension [Int] {
+    var mean: Double? { self.isEmpty ? nil : Double(self.reduce(0, +)) / Double(self.count) }
+}
