@@ -226,7 +226,7 @@ class Checks:
             ("a dry run needs no volume", True, None, (2, [], False)),
             ("a persistent history has one writer", True, {"persistent": True}, (1, ["berth-history"], True)),
             ("an existing claim is used", True, {"existingClaim": "own"}, (1, ["own"], False)),
-            ("the switch keeps the claim, and restores the replicas", False, {"persistent": True}, (2, [], True)),
+            ("the history goes on after the switch", False, {"persistent": True}, (1, ["berth-history"], True)),
         ]:
             found = effect({"dryRun": is_dry_run, "history": history})
             self.check(name, found == expected, found)

@@ -15,8 +15,7 @@ imagePullSecrets: []
 # Plan and explain, and write nothing.
 dryRun: false
 history:
-  # Keeps a dry run's history on a 1 GiB volume of the default storage class. The dry run then has one replica. Turn it off after
-  # the switch.
+  # Keeps the history on a 1 GiB volume of the default storage class, also across the switch. Berth then has one replica.
   persistent: false
   # The same, with your own PersistentVolumeClaim.
   existingClaim: ""

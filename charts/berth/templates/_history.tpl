@@ -1,4 +1,4 @@
-{{- /* The PersistentVolumeClaim in which the controller keeps its history. Empty if it has none, or is no dry run. */}}
+{{- /* The PersistentVolumeClaim in which the controller keeps its history. Empty if it has none. */}}
 {{- define "berth.historyClaim" -}}
-{{- if .Values.dryRun }}{{ (.Values.history).existingClaim | default (and (.Values.history).persistent "berth-history") | default "" }}{{ end }}
+{{- (.Values.history).existingClaim | default (and (.Values.history).persistent "berth-history") | default "" }}
 {{- end }}

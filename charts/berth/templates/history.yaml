@@ -1,4 +1,3 @@
-{{- /* The claim outlasts the dry run, so that the switch deletes no history. */}}
 {{- if and (.Values.history).persistent (not .Values.history.existingClaim) }}
 apiVersion: v1
 kind: PersistentVolumeClaim
