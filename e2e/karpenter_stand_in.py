@@ -35,9 +35,12 @@ class KarpenterStandIn:
         while True:
             # A step that meets a deleted object, or no server, is tried again.
             with contextlib.suppress(OSError, http.client.HTTPException, Refused):
-                for claim in self.plane.call("GET", CLAIMS)["items"]:
-                    self.reconcile(claim["metadata"]["name"], claim)
+                self.step()
             time.sleep(0.5)
+
+    def step(self) -> None:
+        for claim in self.plane.call("GET", CLAIMS)["items"]:
+            self.reconcile(claim["metadata"]["name"], claim)
 
     def patch(self, path: str, **parts: Object) -> None:
         self.plane.call("PATCH", path, parts, "application/merge-patch+json")
