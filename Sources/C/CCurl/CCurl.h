@@ -22,6 +22,20 @@ static inline CURLcode ccurl_set_blob(CURL *handle, CURLoption option, const voi
     struct curl_blob blob = {(void *)bytes, length, CURL_BLOB_COPY};
     return curl_easy_setopt(handle, option, &blob);
 }
+/// Trusts the certificate authorities of this system. libcurl knows only the file of the system that it was built for,
+/// and Berth's archive takes it to others: these are the files of Debian and Alpine, of Red Hat, and of SUSE.
+static inline void ccurl_trust_system(CURL *handle) {
+    const char *paths[] = {
+        "/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
+        "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", "/etc/ssl/ca-bundle.pem"};
+    for (size_t index = 0; index < sizeof paths / sizeof *paths; index++) {
+        FILE *file = fopen(paths[index], "re");
+        if (!file) continue;
+        fclose(file);
+        curl_easy_setopt(handle, CURLOPT_CAINFO, paths[index]);
+        return;
+    }
+}
 typedef size_t (*ccurl_data_function)(char *bytes, size_t size, size_t count, void *context);
 static inline CURLcode ccurl_set_function(CURL *handle, CURLoption option, ccurl_data_function function) {
     return curl_easy_setopt(handle, option, function);

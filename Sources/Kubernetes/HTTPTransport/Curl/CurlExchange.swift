@@ -105,6 +105,8 @@ final class CurlExchange {
             ccurl_set_blob(self.handle, CURLOPT_CAINFO_BLOB, authorities, authorities.count)
             // Without this the system's certificate authorities would be trusted too.
             ccurl_set_string(self.handle, CURLOPT_CAPATH, nil)
+        } else {
+            ccurl_trust_system(self.handle)
         }
         if let certificate = tls.clientCertificate {
             ccurl_set_blob(self.handle, CURLOPT_SSLCERT_BLOB, certificate, certificate.count)
