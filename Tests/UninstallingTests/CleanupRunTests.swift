@@ -138,6 +138,22 @@ struct CleanupRunTests {
         #expect(self.transport.requests.dropFirst(before).allSatisfy { $0.hasPrefix("GET") })
     }
 
+    @Test("Berth's admission policies are named, and those of others are not")
+    func policies() {
+        let lines = Remains.policies(["berth-pack-gpus", "other", "berth-kueue"])
+        #expect(lines.last == "  kubectl delete mutatingadmissionpolicybinding berth-kueue berth-pack-gpus")
+        #expect(Remains.policies(["other"]).isEmpty)
+    }
+
+    @Test("a caller that may not list admission policies still removes the gates")
+    func forbiddenPolicies() async throws {
+        try await self.pod("a", spec: Self.gated)
+        self.transport.add(.answer(403), to: "GET", "/mutatingadmissionpolicybindings")
+        let response = try await self.run()
+        #expect(response == .init(standardOutput: "pod default/a: removed gate\n", status: .success))
+        #expect(self.transport.pendingFaults == 0)
+    }
+
     @Test("a refused change is an error that names the pod, and the other pods lose their gates")
     func refused() async throws {
         for name in ["a", "b"] { try await self.pod(name, spec: Self.gated) }

@@ -61,6 +61,8 @@ package struct CleanupRun: Sendable {
         }
         if results.isEmpty { lines = ["No pod or node has a gate, nomination or taint of Berth."] }
         lines += Remains.pods(pods) + Remains.protectedNodes(nodes, busy: busy) + Remains.machines(claims, nodes: nodes)
+        let bindings = await Self.policyBindings(client)
+        lines += Remains.policies(bindings)
         let errors = results.compactMap { result in result.error.map { "error: \(result.removal.title): \($0)" } }
         let warnings = leases.map(\.key.namespace).filter { $0 != self.namespace }.map {
             "warning: Berth has run in the namespace \($0); --namespace \($0) lists the machines that it bought there"
@@ -76,6 +78,17 @@ package struct CleanupRun: Sendable {
             ResourcePath(apiVersion: "coordination.k8s.io/v1", plural: "leases"),
             ListSelection(fieldSelector: "metadata.name=berth-controller")
         ).objects.sorted { $0.key < $1.key }
+    }
+
+    /// The names of the bindings of all admission policies. Empty if the cluster serves none, or if the caller may not
+    /// list them, like the Job of `helm uninstall`, which runs after Helm has deleted them.
+    private static func policyBindings(_ client: KubernetesClient) async -> [String] {
+        for version in ["v1", "v1beta1"] {
+            let path = ResourcePath(
+                apiVersion: "admissionregistration.k8s.io/\(version)", plural: "mutatingadmissionpolicybindings")
+            if let list = try? await client.list(path) { return list.objects.map { $0.key.name } }
+        }
+        return []
     }
 
     /// A running controller would write its taints again, and would see its gangs start in part.

@@ -27,6 +27,14 @@ enum Remains {
         return lines.isEmpty ? [] : ["", heading] + lines
     }
 
+    /// Berth's admission policies, which add the gate even while no controller runs.
+    static func policies(_ bindings: [String]) -> [String] {
+        let names = ["berth-hold-gangs", "berth-kueue", "berth-pack-gpus"].filter { bindings.contains($0) }
+        guard !names.isEmpty else { return [] }
+        let heading = "An admission policy still gates new pods. Pause or uninstall Berth, or run this before cleanup:"
+        return ["", heading, "  kubectl delete mutatingadmissionpolicybinding " + names.joined(separator: " ")]
+    }
+
     /// The machines that the launch claims name.
     static func machines(_ claims: [ManifestObject], nodes: [ManifestObject]) -> [String] {
         var nodeNames: [MachineID: String] = [:]
