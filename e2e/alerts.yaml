@@ -47,7 +47,10 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: No replica of Berth acts
-              description: Gated pods stay gated, and no node is bought or removed, until a replica holds the lease.
+              description: >-
+                Gated pods stay gated, and no node is bought or removed, until a replica holds the lease. If none can start,
+                pause Berth: helm upgrade with --reuse-values --set dryRun=true, then berth cleanup.
+                See Pause in docs/guides/upgrade-and-remove.md.
 
   - name: no replica runs
     interval: 1m
@@ -59,7 +62,10 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: No replica of Berth acts
-              description: Gated pods stay gated, and no node is bought or removed, until a replica holds the lease.
+              description: >-
+                Gated pods stay gated, and no node is bought or removed, until a replica holds the lease. If none can start,
+                pause Berth: helm upgrade with --reuse-values --set dryRun=true, then berth cleanup.
+                See Pause in docs/guides/upgrade-and-remove.md.
 
   - name: the leader's watch fails
     interval: 1m
