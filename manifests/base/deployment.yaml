@@ -43,6 +43,10 @@ spec:
               path: /healthz
               port: http
             initialDelaySeconds: 10
+          # Serves until the Service has dropped this pod. A call of the webhook that fails lets a pod pass without the gate.
+          lifecycle:
+            preStop:
+              sleep: {seconds: 5}
           resources:
             requests:
               cpu: 500m

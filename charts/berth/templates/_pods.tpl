@@ -1,9 +1,32 @@
 {{- /* What the chart's pods have in common. `helm upgrade --reuse-values` from an earlier release brings none of the newer values. */}}
 
+{{- /*
+The digest of a published chart's image, unless the values name another image. `make release` writes it into Chart.yaml, because as a value it would
+override `image.tag`, and `--reuse-values` would keep the old image under a new chart.
+*/}}
+{{- define "berth.publishedDigest" -}}
+{{- if not (or .Values.image.digest .Values.image.tag) }}{{ index .Chart.Annotations "berth.dev/image-digest" }}{{ end }}
+{{- end }}
+
 {{- define "berth.image" -}}
 {{- if .Values.image.digest }}{{ .Values.image.repository }}@{{ .Values.image.digest }}
-{{- else }}{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+{{- else }}{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}{{ with include "berth.publishedDigest" . }}@{{ . }}{{ end }}
 {{- end }}
+{{- end }}
+
+{{- /* `affinity` as JSON. With the published image, each of its required node terms also selects that image's architectures. */}}
+{{- define "berth.affinity" -}}
+{{- $affinity := .Values.affinity | default dict | deepCopy }}
+{{- if include "berth.publishedDigest" . }}
+{{- $architectures := index .Chart.Annotations "berth.dev/image-architectures" | splitList "," }}
+{{- $rule := dict "key" "kubernetes.io/arch" "operator" "In" "values" $architectures }}
+{{- $nodes := $affinity.nodeAffinity | default dict }}
+{{- $terms := ($nodes.requiredDuringSchedulingIgnoredDuringExecution).nodeSelectorTerms | default (list dict) }}
+{{- range $terms }}{{ $_ := set . "matchExpressions" (append (.matchExpressions | default list) $rule) }}{{ end }}
+{{- $_ := set $nodes "requiredDuringSchedulingIgnoredDuringExecution" (dict "nodeSelectorTerms" $terms) }}
+{{- $_ := set $affinity "nodeAffinity" $nodes }}
+{{- end }}
+{{- toJson $affinity }}
 {{- end }}
 
 {{- /* Takes a list of the chart's context and the pod's name label, which `podLabels` cannot replace. */}}

@@ -44,7 +44,7 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       terminationGracePeriodSeconds: 30
-      {{- with .Values.affinity }}
+      {{- with include "berth.affinity" . | fromJson }}
       affinity:
         {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -102,6 +102,10 @@ spec:
               path: /healthz
               port: http
             initialDelaySeconds: 10
+          # Serves until the Service has dropped this pod. A call of the webhook that fails lets a pod pass without the gate.
+          lifecycle:
+            preStop:
+              sleep: {seconds: 5}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           securityContext:

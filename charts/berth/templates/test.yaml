@@ -26,7 +26,7 @@ spec:
     {{- toYaml . | nindent 4 }}
   {{- end }}
   serviceAccountName: berth
-  {{- with (.Values.affinity).nodeAffinity }}
+  {{- with (include "berth.affinity" . | fromJson).nodeAffinity }}
   affinity:
     nodeAffinity:
       {{- toYaml . | nindent 6 }}
