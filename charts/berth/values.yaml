@@ -1,9 +1,9 @@
 # Scripts/generate_reference.py makes docs/reference/chart-values.md from this file, so every value has a comment.
 
 image:
-  # `make package` builds the image.
+  # A published chart names its registry.
   repository: berth
-  # Empty selects the chart's `appVersion`.
+  # Empty selects the chart's `appVersion`; a published chart adds its digest and architectures.
   tag: ""
   # `sha256:…`. Overrides the tag.
   digest: ""
@@ -15,9 +15,11 @@ imagePullSecrets: []
 # Plan and explain, and write nothing.
 dryRun: false
 history:
-  # Keeps the history on a 1 GiB volume of the default storage class, also across the switch. Berth then has one replica.
+  # Keeps the history on a 1 GiB volume, also across the switch. Berth then has one replica.
   persistent: false
-  # The same, with your own PersistentVolumeClaim.
+  # Empty selects the default class.
+  storageClass: ""
+  # Your own PersistentVolumeClaim for the history.
   existingClaim: ""
 # Berth places every new pod that requests or claims an accelerator, see docs/guides/pack-gpus.md. No effect in a dry run.
 packGPUs: false

@@ -6,6 +6,9 @@ metadata:
   namespace: {{ .Release.Namespace }}
 spec:
   accessModes: [ReadWriteOnce]
+  {{- with .Values.history.storageClass }}
+  storageClassName: {{ quote . }}
+  {{- end }}
   resources:
     requests: {storage: 1Gi}
 {{- end }}
