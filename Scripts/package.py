@@ -1,6 +1,7 @@
-"""What package.sh cannot say in shell: the bill of materials, and the image's archive.
+"""What package.sh cannot say in shell: the files of the archive and the image, the bill of materials, and the image's archive.
 
-usage: package.py FOLDER VERSION ARCHITECTURE DEB IMAGE.tar     IMAGE.tar may be missing: no image then
+usage: package.py files FOLDER VERSION ARCHITECTURE WORK BUILD     from WORK/root, lays out WORK/berth-VERSION and WORK/image
+       package.py image FOLDER VERSION ARCHITECTURE WORK           from WORK/image.tar
 """
 import gzip
 import hashlib
@@ -9,43 +10,14 @@ import json
 import os
 import pathlib
 import re
-import subprocess
 import sys
 import tarfile
 import time
-import urllib.parse
+
+import package_files
 
 EPOCH = int(os.environ.get("SOURCE_DATE_EPOCH", 0))
 CREATED = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(EPOCH))
-
-
-def swift_packages():
-    """(name, version, package URL) of what is linked into the executable, the Swift runtime among it."""
-    state = json.loads(pathlib.Path(".build-package/workspace-state.json").read_text())
-    for dependency in state["object"]["dependencies"]:
-        version = (dependency["state"].get("checkoutState") or {}).get("version", "unknown")
-        name, place = dependency["packageRef"]["identity"], dependency["packageRef"]["location"]
-        # A copy behind a mirror has no address that anybody else knows.
-        owner = re.fullmatch(r"https://(github\.com/[^/]+)/[^/]+", place)
-        yield name, version, f"pkg:swift/{owner[1]}/{name}@{version}" if owner else f"pkg:generic/{name}@{version}"
-    text = subprocess.run(["swift", "--version"], check=True, text=True, capture_output=True).stdout
-    version = re.search(r"Swift version (\S+)", text)[1]
-    yield "swift-runtime", version, f"pkg:github/swiftlang/swift@swift-{version}-RELEASE"
-
-
-def debian_package(name, version):
-    return name, version, f"pkg:deb/debian/{name}@{urllib.parse.quote(version)}?distro=bookworm"
-
-
-def debian_packages(image):
-    """What the image holds."""
-    with tarfile.open(image) as root:
-        name = next(n for n in ("./var/lib/dpkg/status", "var/lib/dpkg/status") if n in root.getnames())
-        status = root.extractfile(name).read().decode()
-    for paragraph in status.split("\n\n"):
-        fields = dict(line.split(": ", 1) for line in paragraph.splitlines() if ": " in line and line[0] != " ")
-        if "Package" in fields and fields["Package"] != "berth":
-            yield debian_package(fields["Package"], fields["Version"])
 
 
 def bill_of_materials(version, parts):
@@ -85,8 +57,9 @@ def write_image(path, version, architecture, layer, settings=None, compression=6
         "architecture": architecture, "os": "linux", "created": CREATED,
         "config": settings or {
             "User": "65532:65532", "Entrypoint": ["/usr/bin/berth"], "Cmd": ["controller", "--http-listen", ":8080"],
-            "Env": ["PATH=/usr/bin:/bin"], "WorkingDir": "/",
+            "Env": ["PATH=/usr/bin:/bin", f"SWIFT_BACKTRACE={package_files.BACKTRACE}"], "WorkingDir": "/",
             "Labels": {"org.opencontainers.image.title": "berth", "org.opencontainers.image.version": version,
+                       "org.opencontainers.image.revision": os.environ.get("BERTH_COMMIT", "unknown"),
                        "org.opencontainers.image.licenses": "Apache-2.0"}},
         "rootfs": {"type": "layers", "diff_ids": ["sha256:" + hashlib.sha256(plain).hexdigest()]},
         "history": [{"created": CREATED, "created_by": "Scripts/package.sh"}]}
@@ -106,15 +79,14 @@ def write_image(path, version, architecture, layer, settings=None, compression=6
 
 
 def main():
-    folder, version, architecture, deb, image = pathlib.Path(sys.argv[1]), *sys.argv[2:4], *map(pathlib.Path, sys.argv[4:6])
-    parts = list(swift_packages())
-    if image.exists():
-        parts += debian_packages(image)
-        write_image(folder / f"berth-{version}-image-{architecture}.tar", version, architecture, image)
-    else:
-        depends = subprocess.run(["dpkg-deb", "-f", deb, "Depends"], check=True, text=True, capture_output=True).stdout
-        parts += [debian_package(*(part.strip().rstrip(")").replace("(>= ", "").split(" ", 1) + ["0"])[:2]) for part in depends.split(",")]
-    bill = bill_of_materials(version, sorted(set(parts)))
+    step, folder, version, architecture, work = sys.argv[1], pathlib.Path(sys.argv[2]), *sys.argv[3:5], pathlib.Path(sys.argv[5])
+    if step == "image":
+        return write_image(folder / f"berth-{version}-image-{architecture}.tar", version, architecture, work / "image.tar")
+    usr, parts = work / "root/usr", package_files.swift_parts(pathlib.Path(sys.argv[6]))
+    package_files.write_notices(usr, parts)
+    package_files.lay_out_archive(usr, work / f"berth-{version}", parts)
+    parts = package_files.lay_out_image(usr, work / "image", parts)
+    bill = bill_of_materials(version, sorted((part.name, part.version, part.purl) for part in parts))
     (folder / f"berth-{version}-{architecture}.spdx.json").write_text(json.dumps(bill, indent=1) + "\n")
 
 

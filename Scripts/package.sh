@@ -1,30 +1,48 @@
 #!/usr/bin/env bash
 # Makes what people install, for this machine's architecture: an archive, a Debian package, the Helm chart, an OCI image, a
 # software bill of materials, and checksums. Needs Debian or Ubuntu; no container engine.
-# usage: package.sh [--no-image] [FOLDER]      FOLDER: dist if left out
+# usage: package.sh [--no-image] [--executable FILE] [--scratch-path FOLDER] [--image-root FOLDER] [FOLDER]
+#   FOLDER           dist if left out
+#   --executable     takes this release build with a static Swift runtime, and builds nothing
+#   --scratch-path   the build's folder, which has the licences of the Swift packages; .build-package if left out
+#   --image-root     also writes the image's files into this folder
 set -euo pipefail
+umask 022
+image=yes executable= build= image_root=
+while [[ ${1:-} == -* ]]; do
+    case $1 in
+    --no-image) image=no; shift ;;
+    --executable) executable=$(realpath -e "$2"); shift 2 ;;
+    --scratch-path) build=$(realpath -m "$2"); shift 2 ;;
+    --image-root) image_root=$(realpath -m "$2"); shift 2 ;;
+    *) sed -n '2,/^set /s/^# //p' "$0" >&2; exit 64 ;;
+    esac
+done
 cd "$(dirname "$0")/.."
-image=yes
-if [ "${1:-}" = --no-image ]; then image=no; shift; fi
+build=${build:-.build-package}
 out=$(mkdir -p "${1:-dist}" && cd "${1:-dist}" && pwd)
-version=$(sed -n 's/^ *version: "\(.*\)",$/\1/p' Sources/App/Berth/Berth.swift)
+version=$(Scripts/version.py)
 architecture=$(dpkg --print-architecture)
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct 2>/dev/null || date +%s)
-export SOURCE_DATE_EPOCH
+BERTH_COMMIT=${BERTH_COMMIT:-$(git rev-parse --short=8 HEAD 2>/dev/null || echo unknown)}
+export SOURCE_DATE_EPOCH BERTH_COMMIT
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-for tool in dpkg-shlibdeps:dpkg-dev mmdebstrap:mmdebstrap; do
-    [ "$image" = yes ] || [ "${tool%%:*}" != mmdebstrap ] || continue
-    command -v "${tool%%:*}" >/dev/null && continue
-    as_root=(); [ "$(id -u)" -eq 0 ] || as_root=(sudo)
-    "${as_root[@]}" apt-get install -y --no-install-recommends "${tool##*:}"
-done
+# libyaml for its licence.
+Scripts/setup.sh ca-certificates dpkg-dev libyaml-0-2
 
-# The Swift runtime is linked in. What stays dynamic is Debian's, and declared.
-swift build -c release --product berth --static-swift-stdlib --scratch-path .build-package
+if [ -z "$executable" ]; then
+    # The Swift runtime is linked in. What stays dynamic is Debian's: the package declares it, the archive and the image bring it.
+    swift build -c release --product berth --static-swift-stdlib -debug-info-format none --scratch-path "$build"
+    executable=$build/release/berth
+fi
 root=$work/root
-install -D -s .build-package/release/berth "$root/usr/bin/berth"
+install -D "$executable" "$root/usr/bin/berth"
+# The symbol table stays, for backtraces.
+strip --strip-debug "$root/usr/bin/berth"
+built=$("$root/usr/bin/berth" --version)
+[ "${built%% *}" = "$version" ] || { echo "package: $executable is version $built, not $version" >&2; exit 1; }
 ln -s berth "$root/usr/bin/kubectl-berth"
 install -D packaging/kubectl_complete-berth "$root/usr/bin/kubectl_complete-berth"
 mkdir -p "$root"/usr/share/{bash-completion/completions,zsh/vendor-completions,fish/vendor_completions.d,doc/berth/examples}
@@ -33,6 +51,7 @@ mkdir -p "$root"/usr/share/{bash-completion/completions,zsh/vendor-completions,f
 "$root/usr/bin/berth" --generate-completion-script fish >"$root/usr/share/fish/vendor_completions.d/berth.fish"
 cp LICENSE README.md "$root/usr/share/doc/berth/"
 cp examples/* "$root/usr/share/doc/berth/examples/"
+python3 -B Scripts/package.py files "$out" "$version" "$architecture" "$work" "$build"
 
 # Equal input gives equal bytes: names in order, one owner, the commit's time.
 pack() { tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" "$@"; }
@@ -53,22 +72,14 @@ Installed-Size: $(du -sk "$root/usr" | cut -f1)
 Description: GPU scheduler and spot autoscaler for Kubernetes
  Plans whole gangs, shares GPUs, buys the nodes that are missing, and says why the rest waits.
 CONTROL
-deb=$out/berth_${version}_$architecture.deb
-dpkg-deb --root-owner-group --build "$root" "$deb" >/dev/null
-rm -r "$root/DEBIAN"
-pack -C "$root" --transform "s,^\./usr,berth-$version," -czf "$out/berth-$version-linux-$architecture.tar.gz" ./usr
+dpkg-deb --root-owner-group --build "$root" "$out/berth_${version}_$architecture.deb" >/dev/null
+pack -czf "$out/berth-$version-linux-$architecture.tar.gz" -C "$work" "berth-$version"
 pack -czf "$out/berth-chart-$version.tgz" -C charts berth
 
 if [ "$image" = yes ]; then
-    # A Debian root with the package and what it depends on, made without running a container.
-    mmdebstrap --variant=essential --quiet \
-        --customize-hook="copy-in '$deb' /tmp" \
-        --include="ca-certificates,$(sed 's/ ([^)]*)//g; s/, */,/g; s/|[^,]*//g' <<<"$depends")" \
-        --customize-hook="chroot \"\$1\" dpkg -i '/tmp/$(basename "$deb")' >/dev/null" \
-        --customize-hook="rm -f \"\$1/tmp/$(basename "$deb")\"" \
-        --dpkgopt='path-exclude=/usr/share/man/*' --dpkgopt='path-exclude=/usr/share/locale/*' \
-        bookworm "$work/image.tar"
+    pack -cf "$work/image.tar" -C "$work/image" .
+    python3 -B Scripts/package.py image "$out" "$version" "$architecture" "$work"
 fi
-python3 Scripts/package.py "$out" "$version" "$architecture" "$deb" "$work/image.tar"
+[ -z "$image_root" ] || cp -aT "$work/image" "$image_root"
 (cd "$out" && sha256sum -- *"$version"* >SHA256SUMS)
 ls -l "$out"

@@ -2,10 +2,9 @@
 
 import pathlib
 import shutil
-import subprocess
-import tarfile
 
 from package import write_image
+from package_files import lay_out_programs
 from paths import TOOLS
 
 TAG = "e2e"
@@ -34,12 +33,9 @@ def write(folder: pathlib.Path, image: str, root: pathlib.Path | None = None) ->
 
 def write_berth(folder: pathlib.Path, executable: pathlib.Path) -> None:
     """The image of `make package`, but with `executable` and the Swift libraries that it needs."""
-    root = pathlib.Path(shutil.copy(TOOLS / "roots/berth.tar", folder / "berth-root.tar"))
-    linked = subprocess.run(["ldd", executable], check=True, capture_output=True, text=True).stdout
-    libraries = [words[2] for words in map(str.split, linked.splitlines()) if words[2:] and "/swift" in words[2]]
-    with tarfile.open(root, "a", dereference=True) as files:
-        files.add(executable, "./usr/bin/berth")
-        for library in libraries:
-            files.add(library, f"./usr/lib/{pathlib.Path(library).name}")
+    files = folder / "berth-root"
+    lay_out_programs(executable, files)
+    root = pathlib.Path(shutil.make_archive(str(files), "tar", files))
     write(folder, BERTH, root)
     root.unlink()
+    shutil.rmtree(files)
