@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format api bench bench-latency bench-changes bench-jobs bench-closeness bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package release lint format api bench bench-latency bench-changes bench-jobs bench-closeness bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -51,6 +51,9 @@ fuzz-if-changed: setup
 
 package: setup ## make the archive, Debian package, chart and image for this machine's architecture: dist/
 	@Scripts/package.sh
+
+release: ## package, then push and sign the image and the chart: REGISTRY=host/path (more: Scripts/release.py --help)
+	@Scripts/release.py $(if $(DIST),--packages '$(DIST)') $(if $(DOWNLOAD_URL),--download-url '$(DOWNLOAD_URL)') '$(REGISTRY)'
 
 lint: ## formatting, module borders, forbidden constructs; ruff, mypy and shellcheck
 	@Scripts/lint.sh

@@ -1,14 +1,11 @@
 # Publishes a tagged release: archives, Debian packages, chart and images for x86-64 and Arm.
-# Not tried yet: the project has been built without access to a forge. `make package` and its test run anywhere.
+# Not tried on a forge yet, nor on Arm, nor with keyless signing. `make release` with a key runs anywhere.
 name: release
 on:
   push:
     tags: ["v*"]
 permissions:
-  contents: write
-  packages: write
-env:
-  IMAGE: ghcr.io/${{ github.repository }}
+  contents: read
 jobs:
   package:
     strategy:
@@ -19,45 +16,38 @@ jobs:
     runs-on: ${{ matrix.machine }}
     container:
       image: swift:6.3-bookworm
-      options: --privileged  # The image's root is made with chroot and mounts.
+      options: --privileged  # The test of the packages needs chroot and mounts.
     steps:
-      - run: apt-get update && apt-get install -y git make python3 curl skopeo
+      - run: apt-get update && apt-get install -y git make python3 curl
       - uses: actions/checkout@v4
+        with: {persist-credentials: false}
       - run: git config --global --add safe.directory "$PWD"
+      - run: Scripts/version.py --tag "$GITHUB_REF_NAME"
       - run: make test
       - run: make package
       - run: e2e/package.sh dist .build/debug/fake-apiserver
-      - name: publish the image
-        run: |
-          version=${GITHUB_REF_NAME#v}
-          skopeo copy --dest-creds "${{ github.actor }}:${{ secrets.GITHUB_TOKEN }}" \
-            oci-archive:$(ls dist/*-image-*.tar) "docker://${IMAGE,,}:$version-${{ matrix.architecture }}"
-        shell: bash
       - uses: actions/upload-artifact@v4
-        with: {name: "dist-${{ matrix.architecture }}", path: dist/*}
+        with: {name: "dist-${{ matrix.architecture }}", path: dist/berth*}
   release:
     needs: package
+    # Has helm and skopeo.
     runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+      packages: write
+      id-token: write  # cosign signs with the workflow's identity.
+    env:
+      GH_TOKEN: ${{ secrets.GITHUB_TOKEN }}
     steps:
+      - uses: actions/checkout@v4
+        with: {persist-credentials: false}
+      - uses: sigstore/cosign-installer@v4.0.0
       - uses: actions/download-artifact@v4
-        with: {path: dist}
-      - name: one image for both architectures
-        run: |
-          version=${GITHUB_REF_NAME#v} image=${IMAGE,,}
-          echo "${{ secrets.GITHUB_TOKEN }}" | docker login ghcr.io -u "${{ github.actor }}" --password-stdin
-          docker buildx imagetools create -t "$image:$version" "$image:$version-amd64" "$image:$version-arm64"
-      - name: the chart and the release
-        env: {GH_TOKEN: "${{ secrets.GITHUB_TOKEN }}"}
-        run: |
-          echo "$GH_TOKEN" | helm registry login ghcr.io -u "${{ github.actor }}" --password-stdin
-          # Both machines have made the same chart; it is published once, with the published image for its default.
-          rm dist/dist-arm64/berth-chart-*.tgz
-          chart=$(ls dist/dist-amd64/berth-chart-*.tgz)
-          version=${GITHUB_REF_NAME#v}
-          tar -xzf "$chart" && sed -i "s|^  repository: berth$|  repository: ${IMAGE,,}|" berth/values.yaml
-          sed -i "s|^version:.*|version: $version|; s|^appVersion:.*|appVersion: \"$version\"|" berth/Chart.yaml
-          tar -czf "$chart" berth
-          helm push "$chart" "oci://ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts"
-          files=$(find dist -name 'berth*')
-          sha256sum $files | sed 's|  .*/|  |' >SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --generate-notes SHA256SUMS $files
+        with: {path: artifacts}
+      # Both machines have made the same chart.
+      - run: mkdir dist && for folder in artifacts/*; do cp "$folder"/* dist/; done
+      - run: cosign login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+      - run: >-
+          make release DIST=dist REGISTRY="ghcr.io/${GITHUB_REPOSITORY_OWNER,,}"
+          DOWNLOAD_URL="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME"
+      - run: gh release create "$GITHUB_REF_NAME" --generate-notes dist/*
