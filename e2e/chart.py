@@ -11,6 +11,7 @@ the parts with claims and policies are skipped.
 import json
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import sys
@@ -21,7 +22,9 @@ from helm_release import NAMESPACE, PATIENCE, SERVICE_RANGE, Json, Release
 from real_plane import PROGRAMS, RealPlane, missing_programs, wait_for
 from simulated_kubelets import MERGE, Kubelets, node
 
-RELEASED_COMMITS = ("43bcad1", "a945453a")
+RELEASED_COMMITS = ("43bcad1", "a945453a", "5ba47329", "52bcc539")
+# The last of them whose pages were open by default.
+OPEN_RELEASE = "a945453a"
 GATE = "berth.dev/placement"
 # Of this release, and of earlier ones.
 TAINT_PREFIXES = ("status-taint.cluster-autoscaler.kubernetes.io/berth-", "berth.dev/")
@@ -259,13 +262,43 @@ class Plays:
         rules = self.plane.call("GET", "/apis/rbac.authorization.k8s.io/v1/clusterroles/berth")["rules"]
         check("a dry run only reads", {verb for rule in rules for verb in rule["verbs"]} == {"get", "list", "watch"})
         self.release.helm("uninstall", "berth")
-        if chart := self.released_chart(RELEASED_COMMITS[-1]):
+        if chart := self.released_chart(OPEN_RELEASE):
             self.release.install(chart, "dryRun=true")
             is_closed, notes = upgrade()
             check("open pages stay open, with a note", not is_closed and "pageAccess=authorized" in notes, notes)
             check("one value closes them", upgrade("--set", "pageAccess=authorized")[0])
             self.release.helm("uninstall", "berth")
         self.check_nothing_is_left()
+
+    def published(self) -> None:
+        """What the annotations of `make release` do, also with values of an earlier release."""
+        def publish(digest: str) -> str:
+            chart = shutil.copytree("charts/berth", self.plane.folder / digest)
+            annotations = {"berth.dev/image-digest": f"sha256:{digest}", "berth.dev/image-architectures": "amd64,arm64"}
+            with open(chart / "Chart.yaml", "a") as file:
+                print("annotations:", json.dumps(annotations), file=file)
+            return str(chart)
+
+        def upgrade(chart: str, *arguments: str) -> tuple[str, list[list[str]]]:
+            """The image, and the keys in each node selector term."""
+            self.release.helm("upgrade", "--install", "--create-namespace", "berth", chart, *arguments)
+            deployment = self.plane.call("GET", f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments/berth")
+            spec = deployment["spec"]["template"]["spec"]
+            terms = spec.get("affinity", {}).get("nodeAffinity", {}).get(required, {}).get("nodeSelectorTerms", [])
+            return spec["containers"][0]["image"], [[one["key"] for one in term["matchExpressions"]] for term in terms]
+
+        required, arch = "requiredDuringSchedulingIgnoredDuringExecution", "kubernetes.io/arch"
+        first, second = publish("1" * 64), publish("2" * 64)
+        image, keys = upgrade(first, "--set", "dryRun=true")
+        check("a published chart pins its image and architectures", image.endswith("1" * 64) and keys == [[arch]])
+        terms = [{"matchExpressions": [{"key": key, "operator": "Exists"}]} for key in "ab"]
+        affinity = json.dumps({"nodeAffinity": {required: {"nodeSelectorTerms": terms}}})
+        image, keys = upgrade(second, "--reuse-values", "--set-json", f"affinity={affinity}")
+        check("--reuse-values takes the next chart's image", image.endswith("2" * 64), image)
+        check("each term of the user's affinity selects the architectures", keys == [["a", arch], ["b", arch]], keys)
+        found = upgrade(second, "--reuse-values", "--set", "image.tag=own")
+        check("an own tag drops both", found == ("berth:own", [["a"], ["b"]]), found)
+        self.release.helm("uninstall", "berth")
 
     def policy(self) -> None:
         """The same switch on a cluster with admission policies, where a release already had `holdGangs`."""
@@ -275,18 +308,40 @@ class Plays:
             "--feature-gates=MutatingAdmissionPolicy=true",
             "--runtime-config=admissionregistration.k8s.io/v1beta1=true"]
         self.plane.restart_apiserver()
-        self.release.install(self.released_chart(RELEASED_COMMITS[-1]) or "charts/berth", "holdGangs=true")
-        self.release.upgrade("packGPUs=true,packExcludedNamespaces={other}")
-        check("there is no webhook", not self.plane.finds(f"{ADMISSION}/v1/mutatingwebhookconfigurations/berth"))
-        self.check_gating()
+        # The first release knew only the policies of Kubernetes 1.36.
+        for commit in RELEASED_COMMITS[1:]:
+            self.release.install(self.released_chart(commit) or "charts/berth", "holdGangs=true")
+            self.release.upgrade("packGPUs=true,packExcludedNamespaces={other}")
+            check(f"after an upgrade from {commit}, there is no webhook",
+                  not self.plane.finds(f"{ADMISSION}/v1/mutatingwebhookconfigurations/berth"))
+            self.check_gating()
+            if commit != RELEASED_COMMITS[-1]:
+                self.release.uninstall()
         self.deploy("chat", 8)
         expect("a plain Deployment runs", lambda: len(self.nodes("chat")) == 8)
         check("it takes one node", len(set(self.nodes("chat"))) == 1, self.nodes("chat"))
-        self.release.stop_controller()
+        self.outage()
         self.plane.call("POST", PODS, template("late", 1))
         self.release.uninstall()
         expect("a pod that got the gate without a controller runs after the uninstall", lambda: self.nodes("late"))
         self.check_nothing_is_left()
+
+    def outage(self) -> None:
+        """The controller dies with its lease, and does not return. The policy is installed again afterwards."""
+        assert self.release.controller
+        self.release.controller.kill()
+        self.plane.call("DELETE", f"{PODS}/{self.pods('chat')[0]['metadata']['name']}")
+        expect("without the controller, the successor of a lost pod stays gated",
+               lambda: any(pod["spec"].get("schedulingGates") for pod in self.pods("chat")))
+        self.release.helm("upgrade", "berth", "charts/berth", "--reuse-values", "--set", "dryRun=true")
+        done = self.berth("cleanup")
+        check("the pause needs no controller", not done.returncode and "policy" not in done.stdout, done)
+        expect("the successor runs", lambda: len(self.nodes("chat")) == len(self.pods("chat")) == 8)
+        check("new pods get no gate", not self.gates(template("a", 1)))
+        self.release.helm("upgrade", "berth", "charts/berth", "--reuse-values", "--set", "dryRun=false")
+        expect("after the pause they get it again", lambda: self.gates(template("a", 1)) == [GATE])
+        text = self.berth("cleanup").stdout
+        check("berth cleanup alone names the policies", "policybinding berth-hold-gangs berth-pack-gpus" in text, text)
 
     def berth(self, *arguments: str) -> subprocess.CompletedProcess[str]:
         command = [str(self.release.berth), *arguments, f"--kubeconfig={self.plane.kubeconfig}"]
@@ -309,7 +364,7 @@ def main() -> None:
         try:
             plane = RealPlane(name, apiserver_flags=["--service-cluster-ip-range", SERVICE_RANGE])
             plays = Plays(plane, berth)
-            for play in sys.argv[2:] or ["webhook", "upgrades", "access", "policy"]:
+            for play in sys.argv[2:] or ["webhook", "upgrades", "access", "published", "policy"]:
                 getattr(plays, play)()
         except BaseException:
             for log in pathlib.Path(name).glob("*.log"):

@@ -94,6 +94,11 @@ class Cluster:
         until("Berth's controller leads", lambda: self.is_rolled_out(earlier))
         self.values = list(values)
 
+    def uninstall_berth(self) -> None:
+        self.values = None
+        self.run("helm", "uninstall", "berth", "--namespace", NAMESPACE)
+        until("the controller has stopped", lambda: not self.controller_pods())
+
     def restart_berth(self) -> None:
         earlier = {pod["metadata"]["name"] for pod in self.controller_pods()}
         self.run("kubectl", "rollout", "restart", "deployment/berth", "--namespace", NAMESPACE)
@@ -109,13 +114,13 @@ class Cluster:
             if has_restarted and pod["metadata"]["name"] not in earlier_pods:
                 raise Failure(f"Berth's controller exited: {self.controller_log(pod)[-500:].strip()}")
         deployment = self.plane.call("GET", f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments/berth")
-        status = deployment["status"]
+        status, count = deployment["status"], deployment["spec"]["replicas"]
         is_current = status.get("observedGeneration") == deployment["metadata"]["generation"] and all(
-            status.get(key) == 1 for key in ("replicas", "updatedReplicas", "readyReplicas"))
+            status.get(key) == count for key in ("replicas", "updatedReplicas", "readyReplicas"))
         leases = self.plane.call("GET", f"/apis/coordination.k8s.io/v1/namespaces/{NAMESPACE}/leases")["items"]
         is_dry_run = "--dry-run" in deployment["spec"]["template"]["spec"]["containers"][0]["args"]
-        return is_current and len(pods) == 1 and (is_dry_run or any(
-            pods[0]["metadata"]["name"] in lease["spec"].get("holderIdentity", "") for lease in leases))
+        return is_current and len(pods) == count and (is_dry_run or any(
+            pod["metadata"]["name"] in lease["spec"].get("holderIdentity", "") for lease in leases for pod in pods))
 
     def controller_log(self, pod: Json) -> str:
         return self.plane.text(f"/api/v1/namespaces/{NAMESPACE}/pods/{pod['metadata']['name']}/log")

@@ -33,6 +33,7 @@ def parse_arguments() -> argparse.Namespace:
         "run.sh", description=__doc__, epilog=f"plays:\n{listing}", formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("plays", nargs="*", metavar="PLAY", help="a name, or its beginning (default: all)")
     parser.add_argument("--berth", type=pathlib.Path, default=ROOT / ".build/debug/berth", help="the executable")
+    parser.add_argument("--dist", type=pathlib.Path, help="the output of `make package`, for the play `release`")
     parser.add_argument("--seed", type=int, default=1, help="the seed of the random plays (default: 1)")
     parser.add_argument("--logs", type=pathlib.Path, help="a folder to which the logs are copied at the end")
     arguments = parser.parse_args()
@@ -40,6 +41,13 @@ def parse_arguments() -> argparse.Namespace:
         if not any(name.startswith(prefix) for name in PLAYS):
             parser.error(f"no play begins with {prefix}")
     arguments.plays = [name for name in PLAYS if name.startswith(tuple(arguments.plays or [""]))]
+    if "release" in arguments.plays and not arguments.dist:
+        if arguments.plays == ["release"]:
+            parser.error("the play release needs --dist")
+        print("e2e: skipped: the play release needs --dist")
+        arguments.plays.remove("release")
+    if arguments.dist and not (arguments.dist / "SHA256SUMS").is_file():
+        parser.error(f"{arguments.dist} has no packages; `make package` makes them")
     if not (arguments.berth.is_file() and os.access(arguments.berth, os.X_OK)):
         parser.error(f"{arguments.berth} is not an executable; `make debug` builds one")
     return arguments
@@ -78,7 +86,7 @@ def run_cluster(arguments: argparse.Namespace, state: pathlib.Path, cgroup: Cgro
     """Runs plays.py as the first process of new namespaces. When it ends, the kernel ends all others."""
     environment = {
         "PATH": f"{TOOLS}/bin:/usr/sbin:/usr/bin:/sbin:/bin", "PYTHONPATH": os.environ["PYTHONPATH"],
-        "HOME": str(state), "KUBECONFIG": str(state / "kubeconfig")}
+        "HOME": str(state), "KUBECONFIG": str(state / "kubeconfig"), "SSL_CERT_FILE": str(state / "apiserver.crt")}
     command = cgroup.command(
         "setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--mount", "--pid", "--uts", "--ipc", "--kill-child",
         HERE / "control.sh", sys.executable, "-B", HERE / "plays.py", state, str(arguments.seed), *arguments.plays)
@@ -114,6 +122,8 @@ def main() -> int:
         # A copy, so that a build during the run changes nothing.
         images.write_berth(state, pathlib.Path(shutil.copy(arguments.berth, state / "berth")))
         images.write(state, images.BUSYBOX)
+        if arguments.dist:
+            shutil.copytree(arguments.dist, state / "dist")
         return run_cluster(arguments, state, cgroup)
 
 

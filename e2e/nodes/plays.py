@@ -14,6 +14,8 @@ import idle_plays
 import memory_plays
 import numa_plays
 import refusal_plays
+import release_play
+import rollout_play
 import service_play
 import switch_play
 import training_play
@@ -39,6 +41,8 @@ PLAYS: dict[str, Callable[[Scene], None]] = {
     "service": service_play.move_for_gang,
     "check": check_play.broken_set_ups,
     "switch": switch_play.observe_then_place,
+    "rollout": rollout_play.no_pod_passes,
+    "release": release_play.from_the_registry,
 }
 SHOWN_POD_COUNT = 8
 

@@ -12,8 +12,8 @@ trap 'exit 143' TERM
 export TMPDIR=$tools/work.$$
 mkdir -m 755 "$TMPDIR"
 
-from_conda=(kubernetes-{server,node,client}'=1.34.3' kubernetes-helm coredns)
-from_debian=(etcd-server containerd runc containernetworking-plugins busybox-static mmdebstrap
+from_conda=(kubernetes-{server,node,client}'=1.34.3' kubernetes-helm coredns cosign skopeo)
+from_debian=(etcd-server containerd runc containernetworking-plugins busybox-static mmdebstrap docker-registry
     iptables libip4tc2 libip6tc2 libxtables12 libnetfilter-conntrack3 libnfnetlink0)
 
 unpack_programs() {
@@ -28,8 +28,8 @@ unpack_programs() {
     venv/bin/pip install --quiet --disable-pip-version-check grpcio
     (cd "$TMPDIR" && apt-get -qq -o APT::Sandbox::User=root download "${from_debian[@]}")
     for package in "$TMPDIR"/*.deb; do dpkg -x "$package" root; done
-    ln -sf "$tools"/conda/bin/{kube*,helm,coredns} "$tools"/root/usr/sbin/runc \
-        "$tools"/root/usr/bin/{etcd,containerd,containerd-shim-runc-v2,ctr} bin/
+    ln -sf "$tools"/conda/bin/{kube*,helm,coredns,cosign,skopeo} "$tools"/root/usr/sbin/runc \
+        "$tools"/root/usr/bin/{etcd,containerd,containerd-shim-runc-v2,ctr,docker-registry} bin/
     for name in ip{,6}tables{,-save,-restore}; do ln -sf "$tools/root/usr/sbin/xtables-legacy-multi" "bin/$name"; done
 
     mkdir -m 755 "$TMPDIR"/busybox{,/bin,/tmp}
@@ -51,5 +51,4 @@ if [ "$(cat programs.txt 2>/dev/null)" != "$wanted" ]; then
     unpack_programs
     echo "$wanted" >programs.txt
 fi
-debian_root berth ca-certificates,libcurl4,libgnutls30,libmicrohttpd12,libsimdjson14,libssl3,libstdc++6,zlib1g
 [ "${2:-}" != torch ] || debian_root torch python3-torch
