@@ -75,6 +75,13 @@ struct AdmissionWebhookTests {
         #expect(try Self.gates(in: body) == expected)
     }
 
+    @Test("an answer closes its connection, so that no call reaches a replica that the Service has dropped")
+    func closesConnection() {
+        let answer = Self.webhook.answer(ServedRequest(method: "POST", target: "/", body: Self.review("{}")))
+        let values = answer.headers.filter { $0.name == "Connection" }.map { $0.value }
+        #expect(values == ["close"])
+    }
+
     @Test("a body that is no review is refused", arguments: ["", "{", "[]", #"{"request":{"uid":1}}"#])
     func badInput(body: String) {
         #expect(Self.webhook.answer(ServedRequest(method: "POST", target: "/", body: Array(body.utf8))).status == 400)

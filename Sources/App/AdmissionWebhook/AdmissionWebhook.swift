@@ -49,7 +49,11 @@ package struct AdmissionWebhook: Sendable {
             response["patch"] = .string(Data(patch.bytes).base64EncodedString())
         }
         let answer: JSONTree = ["apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "response": response]
-        return .json(answer.bytes)
+        var reply = ServedAnswer.json(answer.bytes)
+        // An open connection would lead to this replica even after the Service has dropped it. The API server does not
+        // repeat a call that the replica's exit cuts off, so that pod would pass without the gate.
+        reply.headers.append((name: "Connection", value: "close"))
+        return reply
     }
 
     /// Nil if the pod has the gate, or if the API server would refuse it with the gate.
