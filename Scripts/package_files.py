@@ -26,8 +26,8 @@ GLIBC_PARTS = ("libdl.so.2", "libpthread.so.0", "libresolv.so.2", "librt.so.1")
 # Berth starts credential plugins through it.
 ENV = Path("/usr/bin/env")
 NOTICE = """\
-Berth is under the Apache License 2.0. It comes with the following parts, unchanged. Each has its licence in the folder
-of its name, and its source at the address. Texts that these refer to are in common-licenses.
+Berth is under the Apache License 2.0. It comes with the following parts. Each has its licence in the folder of its
+name, and its source at the address. Texts that these refer to are in common-licenses.
 """
 SHARED_NOTICE = """
 The shared libraries, some of them under the LGPL, are separate files that you may replace with your own builds.
@@ -102,6 +102,14 @@ def debian_part(package: str) -> Part:
     return Part(name, version, purl, url, (DOCS / name / "copyright",))
 
 
+def warn_of_changes(files: list[Path], packages: set[str]) -> None:
+    """The notices and the bill of materials describe the packages, not what was done to their files later."""
+    report = subprocess.run(["dpkg", "--verify", *packages], text=True, capture_output=True).stdout
+    changed = {Path(name).resolve() for name in re.findall(r"(?m)^..5.* (/.*)$", report)}
+    for file in sorted(changed & {one.resolve() for one in files}):
+        print(f"package: warning: {file} differs from its package; reinstall that before a release", file=sys.stderr)
+
+
 def embedded_licence(pattern: str) -> Path:
     """Swift's Foundation contains ICU, and Yams libyaml, without their notices. Debian's packages have them."""
     return min(DOCS.glob(f"{pattern}/copyright"), default=None) or sys.exit(f"package: install {pattern}")
@@ -164,9 +172,9 @@ def lay_out_programs(executable: Path, root: Path) -> list[Path]:
         copy(library, root / "usr/lib" / library.name)
     copy(backtracer(), root / BACKTRACER.lstrip("/"))
     output("strip", root / BACKTRACER.lstrip("/"))
-    # Not the machine's own bundle, which may have private authorities.
+    # Not the machine's own bundle, which may have private authorities. An administrator may have deleted others.
     listed = output("dpkg-query", "--listfiles", "ca-certificates").splitlines()
-    authorities = sorted(Path(name) for name in listed if name.startswith("/usr/share/ca-cert") and name[-4:] == ".crt")
+    authorities = sorted(set(map(Path, listed)) & set(Path("/usr/share/ca-certificates").rglob("*.crt")))
     write(root / "etc/ssl/certs/ca-certificates.crt", "".join(one.read_text().rstrip() + "\n" for one in authorities))
     write(root / "etc/passwd", "root:x:0:0::/:/nonexistent\nberth:x:65532:65532::/nonexistent:/nonexistent\n")
     write(root / "etc/group", "root:x:0:\nberth:x:65532:\n")
@@ -179,7 +187,9 @@ def lay_out_programs(executable: Path, root: Path) -> list[Path]:
 
 def lay_out_image(usr: Path, root: Path, parts: list[Part]) -> list[Part]:
     """Takes the arguments of `lay_out_archive`. Returns all parts of the image."""
-    packages = set(map(debian_package, lay_out_programs(usr / "bin/berth", root)))
+    files = lay_out_programs(usr / "bin/berth", root)
+    packages = set(map(debian_package, files))
+    warn_of_changes(files, packages)
     shutil.copytree(usr / "share/doc", root / "usr/share/doc")
     # Scanners for vulnerabilities read these, as in a distroless image.
     copy(Path("/etc/os-release"), root / "etc/os-release")

@@ -18,7 +18,8 @@ jobs:
       image: swift:6.3-bookworm
       options: --privileged  # The test of the packages needs chroot and mounts.
     steps:
-      - run: apt-get update && apt-get install -y git make python3 curl
+      # The archive and the image take this container's libraries.
+      - run: apt-get update && apt-get upgrade -y && apt-get install -y git make python3 curl
       - uses: actions/checkout@v4
         with: {persist-credentials: false}
       - run: git config --global --add safe.directory "$PWD"
