@@ -9,7 +9,7 @@ RUN apt-get update && apt-get install -y --no-install-recommends python3 && Scri
 FROM scratch
 COPY --from=build /image/ /
 ENV PATH=/usr/bin:/bin \
-    SWIFT_BACKTRACE=enable=yes,interactive=no,color=no,symbolicate=fast,threads=crashed,swift-backtrace=/usr/libexec/berth/swift-backtrace
+    SWIFT_BACKTRACE=enable=yes,interactive=no,color=no,symbolicate=fast,registers=none,swift-backtrace=/usr/libexec/berth/swift-backtrace
 USER 65532:65532
 ENTRYPOINT ["/usr/bin/berth"]
 CMD ["controller", "--http-listen", ":8080"]

@@ -19,8 +19,9 @@ from pathlib import Path
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 DOCS = Path("/usr/share/doc")
 BACKTRACER = "/usr/libexec/berth/swift-backtrace"
-# `symbolicate=fast` reads the symbol table; the executable has no debug information.
-BACKTRACE = f"enable=yes,interactive=no,color=no,symbolicate=fast,threads=crashed,swift-backtrace={BACKTRACER}"
+# `symbolicate=fast` reads the symbol table; the executable has no debug information. With registers, the log would
+# also get the memory that they point to, which may hold a token.
+BACKTRACE = f"enable=yes,interactive=no,color=no,symbolicate=fast,registers=none,swift-backtrace={BACKTRACER}"
 # The system's modules for name lookup may load these parts of glibc, which must match the bundled libc.
 GLIBC_PARTS = ("libdl.so.2", "libpthread.so.0", "libresolv.so.2", "librt.so.1")
 # Berth starts credential plugins through it.

@@ -143,8 +143,9 @@ class Checks:
         check(f"{name}: {' '.join(command)} plans a cluster by DNS name, with TLS and an exec plugin ({libc})",
               "16 allocatable" in text, text)
         authority = base64.b64decode(cluster.pop("certificate-authority-data")).decode()
-        check(f"{name}: a server of an unknown authority is refused", "certificate" in (text := plan()), text)
         bundle = "pki/tls/certs/ca-bundle.crt" if name == "glibc-2.28" else "ssl/certs/ca-certificates.crt"
+        root.configure(bundle, Path("/etc/ssl/certs/ca-certificates.crt").read_text())
+        check(f"{name}: a server of an unknown authority is refused", "certificate" in (text := plan()), text)
         root.configure(bundle, authority)
         check(f"{name}: it is trusted by /etc/{bundle}", "16 allocatable" in (text := plan()), text)
         shutil.rmtree(root.shared)
@@ -198,11 +199,10 @@ class Checks:
         readers = wait_for("berth reads its input", lambda: [
             one for one in threads.iterdir() if "pipe" in (one / "wchan").read_text()], 60)
         os.kill(int(readers[0].name), signal.SIGILL)
-        assert process.stdout
-        text = process.stdout.read()
+        # Unlike a trap, the signal does not recur after the backtrace, so the program goes on to the end of its input.
+        text = process.communicate(timeout=120)[0]
         check("a crash leaves a backtrace with the names of Berth's functions",
               "Program crashed" in text and re.search(r"PlanCommand\.run\(\)", text), text)
-        process.kill()
 
 
 def main() -> int:

@@ -99,7 +99,7 @@ def crash(cluster: Cluster) -> None:
 
     os.kill(process_ids()[0], signal.SIGILL)
     until("the log has a backtrace", lambda: any(
-        re.search(r"Program crashed.*\n\d+ +0x\w+ \w+.* in berth", cluster.controller_log(pod), re.S)
+        re.search(r"Program crashed.*\[ra\] 0x\w+ \w+ \+ \d+ in ", cluster.controller_log(pod), re.S)
         for pod in cluster.controller_pods()), 60)
 
 
