@@ -35,13 +35,15 @@ struct IntegrationTests {
         #expect(granted == Set(["/pods/status"] + own.plurals.map { "\(own.group)/\($0)/status" }))
     }
 
-    @Test("the ClusterRole permits listing and watching exactly the watched kinds", arguments: ["list", "watch"])
+    @Test("the ClusterRole permits listing and watching exactly what Berth reads", arguments: ["list", "watch"])
     func permissions(verb: String) throws {
         let granted = try Self.resources(grantedFor: verb)
         let watched = Set(
             WatchedCollections.all.flatMap { watched in watched.plurals.map { "\(watched.group)/\($0)" } })
         #expect(watched.subtracting(granted).isEmpty, "missing in manifests/base/rbac.yaml")
-        #expect(granted.subtracting(watched).isEmpty, "granted, but not watched")
+        // A list without a watch shows whether another autoscaler runs.
+        let listed: Set<String> = verb == "list" ? ["/configmaps", "karpenter.sh/nodepools"] : []
+        #expect(granted.subtracting(watched) == listed, "granted, but not read")
     }
 
     @Test("the admission policy looks for exactly the markers of the gang rules")

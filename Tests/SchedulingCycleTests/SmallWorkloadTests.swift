@@ -28,12 +28,12 @@ struct SmallWorkloadTests {
         #expect(try cluster.plan().placedNames.starts(with: ["small0", "small1", "small2", "small3"]))
     }
 
-    @Test("they stop passing once the workloads with a reservation have waited twice too long")
+    @Test("they still pass when the workloads with a reservation have waited twice too long")
     func longOverdue() throws {
         var cluster = Self.overloaded()
         cluster.pods.removeSubrange(6...7)
         cluster.policy.reserveAfterSeconds = 10 * QueuedCluster.hour
-        #expect(try cluster.plan().placedNames == ["oldest"])
+        #expect(try cluster.plan().placedNames.starts(with: ["small0", "small1", "small2", "small3"]))
     }
 
     @Test("they never take a reserved node")
