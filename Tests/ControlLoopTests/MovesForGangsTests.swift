@@ -85,6 +85,17 @@ struct MovesForGangsTests {
         #expect(Self.analyse(&world) == (secondsRun == 600 ? ["move small for g"] : []))
     }
 
+    @Test("marks the successor although the watch shows the eviction late")
+    func lateWatch() {
+        var world = Self.world()
+        _ = Self.analyse(&world)
+        var evicted = Self.pod("small", 2, on: "a")
+        (evicted.version, evicted.wasEvicted, evicted.state.isTerminating) = (2, true, true)
+        world.now += 10_000
+        world.apply([.podChanged(evicted), .podChanged(Self.pod("successor", 2, created: Self.epoch))])
+        #expect(world.actions.contains { if case .bind(_, let place) = $0.kind { place.followsMove } else { false } })
+    }
+
     @Test("marks the successor, and a restarted loop does not move a marked pod")
     func restart() {
         var world = Self.world()

@@ -61,7 +61,13 @@ extension ControlLoop {
         if !pod.isLateMember, known.map(pod.takesSamePart) != true {
             self.lateMembers.noteChange(in: pod.state.group ?? known?.state.group)
         }
-        if pod.wasEvicted, known?.wasEvicted != true { self.moves.noteEviction(of: pod.state, self.configuration, now) }
+        if pod.wasEvicted, known?.wasEvicted != true {
+            switch self.decisions.evictions[key] {
+            // A move keeps the time of its call, because the watch may show it long after the successor was created.
+            case .moved?: break
+            default: self.moves.noteEviction(of: pod.state, self.configuration, now)
+            }
+        }
         if pod.state.isTerminating, known?.state.isTerminating == false { self.noteStop(of: pod) }
         self.health.podChanged(pod.state, now)
         self.consolidation.podChanged(pod, known: known)
