@@ -76,6 +76,17 @@ struct SpendLimitTests {
         #expect(plan.lines == ["2 x box-8 reserved in a"] + (limit == nil ? ["1 x box-8 on-demand in a"] : []))
     }
 
+    @Test("nodes with different values of an open label share a reservation")
+    func reservationWithOpenLabel() throws {
+        var reserved = Shop.offering("box-8", price: 0, gpus: 8, .reserved)
+        reserved.supplyLimit = 2
+        var pool = self.pool([reserved], limit: nil)
+        pool.openLabels = [LabelRequirement(key: "team", .exists)]
+        var pods = (0..<4).map { PodState.gpu("p\($0)", count: 8) }
+        for index in pods.indices { pods[index].constraints.nodeSelector = ["team": "t\(index % 2)"] }
+        #expect(try Shop.purchases(pods: pods, pools: [pool]).purchases.reduce(0) { $0 + $1.nodeCount } == 2)
+    }
+
     @Test(
         "a block is used unless it ends very soon, or before work with a known run time",
         arguments: [

@@ -118,8 +118,12 @@ struct AvailableOfferings {
 
     /// How many more machines of the offering may be bought.
     func headroom(of offering: Int) -> Int {
-        let supply = self.offerings[offering].supplyLimit.map { max(0, $0 - self.taken[offering, default: 0]) }
-        return min(self.countWithinLimits(of: offering), supply ?? .max)
+        let count = self.countWithinLimits(of: offering)
+        guard let supply = self.offerings[offering].supplyLimit else { return count }
+        // The copies of an offering for open labels have one supply.
+        let (pool, key) = (self.poolByOffering[offering], self.offerings[offering].key)
+        let copies = self.taken.lazy.filter { self.poolByOffering[$0.key] == pool && self.offerings[$0.key].key == key }
+        return min(count, max(0, copies.reduce(supply) { $0 - $1.value }))
     }
 
     /// How many more machines of the offering its pool may have.
