@@ -186,6 +186,15 @@ struct NodePoolRuleTests {
         #expect(reserved.first?.template.labels["karpenter.k8s.aws/capacity-reservation-id"] == "cr-1")
     }
 
+    @Test("a node that an earlier release bought for one of many values keeps its pool, which buys no more")
+    func formerPool() {
+        let values = ", {key: team, operator: In, values: [a, b, c, d, e, f, g, h, i]}"
+        let bought = self.node("p5.48xlarge", "karpenter.sh/nodepool: gpu, berth.dev/pool: gpu-b, team: b,", gpus: 8)
+        let pools = FoundPool.all(in: self.objects(Self.p5 + values, more: [bought])).map(\.settings)
+        #expect(pools.map(\.name) == ["gpu", "gpu-b"])
+        #expect(pools.map { $0.maxNodes > 0 } == [true, false])
+    }
+
     @Test("the nodes of a reservation say whether it is interruptible", arguments: [false, true])
     func interruptible(isInterruptible: Bool) throws {
         let key = "karpenter.k8s.aws/capacity-reservation-interruptible"

@@ -37,8 +37,39 @@ struct KarpenterNodePool {
     /// One pool for each combination of values that the NodePool lists for user-defined labels. Empty if no machine
     /// type has accelerators.
     var pools: [FoundPool] {
-        guard let pool = self.pool else { return [] }
-        return self.choices.reduce([pool]) { pools, choice in
+        guard var pool = self.pool else { return [] }
+        let former = self.formerPoolNames
+        if !former.isEmpty, !pool.settings.limits.isEmpty { pool.settings.limitGroup = self.name }
+        let closed = former.map { name in
+            var closed = pool
+            (closed.settings.name, closed.settings.maxNodes) = (name, 0)
+            closed.closure = "it only scales down nodes that an earlier release bought"
+            return closed
+        }
+        return self.variants(of: pool) + closed
+    }
+
+    /// Earlier releases also made pools for the values of a long list. Their nodes need a pool to be scaled down.
+    private var formerPoolNames: [String] {
+        let lists = self.requirements.filter { $0.isOwnLabel && $0.operation == "In" }
+        guard lists.count > self.choices.count else { return [] }
+        func poolName(_ lists: [MachineRequirement], _ node: FoundNode) -> String {
+            lists.reduce(self.name) { name, list in
+                guard let value = node.labels[list.key], value != list.values.first else { return name }
+                return Self.name(name, for: value)
+            }
+        }
+        let former = self.members.compactMap { node in
+            let name = poolName(lists, node)
+            return node.labels[NodePool.label] == name && name != poolName(self.choices, node) ? name : nil
+        }
+        return Set(former).sorted()
+    }
+
+    private static func name(_ pool: String, for value: String) -> String { "\(pool.prefix(50))-\(value.prefix(12))" }
+
+    private func variants(of pool: FoundPool) -> [FoundPool] {
+        self.choices.reduce([pool]) { pools, choice in
             choice.values.enumerated().flatMap { index, value in
                 pools.map { pool in
                     var variant = pool
@@ -46,7 +77,7 @@ struct KarpenterNodePool {
                     if choice.values.count > 1, !pool.settings.limits.isEmpty {
                         variant.settings.limitGroup = self.name
                     }
-                    if index > 0 { variant.settings.name = "\(pool.settings.name.prefix(50))-\(value.prefix(12))" }
+                    if index > 0 { variant.settings.name = Self.name(pool.settings.name, for: value) }
                     return variant
                 }
             }
