@@ -205,8 +205,9 @@ let package = Package(
         module(
             "Comparing", on: .app,
             imports: [
-                "BerthSettings", "ClusterHistory", "ClusterImport", "CommandIO", "ControlLoop", "LoopImport",
-                "PlanPage", "PlanReport", "Primitives", "SchedulingCycle", "SchedulingModel", "TraceReplay",
+                "BerthSettings", "CapacityPlanner", "ClusterHistory", "ClusterImport", "CommandIO", "ControlLoop",
+                "LoopImport", "PlanPage", "PlanReport", "Primitives", "SchedulingCycle", "SchedulingModel",
+                "TraceReplay",
             ]),
         executable(
             "Berth", on: .app,

@@ -48,6 +48,22 @@ struct BillTests {
         #expect(comparison.billNote?.contains("100 % of the bought GPU time, at 25 % of the price on demand") == true)
     }
 
+    @Test("a pool that allows any value of a label replaces the nodes of pods that select one")
+    func openLabel() throws {
+        var claims = ProviderSetting.NodeClaims(nodeClass: .init(group: "g", kind: "K", name: "c"), nodePool: "gpus")
+        claims.requirements = [.init(key: "team", operation: "Exists", values: [])]
+        var (pool, pods) = (PoolSettings.gpus, [self.job("a"), self.job("b")])
+        pool.provider = .nodeClaims(claims)
+        for index in pods.indices { pods[index].constraints.nodeSelector = ["team": "a"] }
+        var story = self.autoscaled(pods[0], pods[1], pool: pool)
+        for index in story.events.indices {
+            guard case .nodeChanged(var node) = story.events[index].event else { continue }
+            node.labels["team"] = "a"
+            story.events[index].event = .nodeChanged(node)
+        }
+        #expect(try self.hours(story.comparison(), "billOnDemandUSD") == [4, 2])
+    }
+
     @Test("work that a stop would end stays on demand")
     func workThatEnds() throws {
         let comparison = try self.autoscaled(self.job("a", .noRetries)).comparison()

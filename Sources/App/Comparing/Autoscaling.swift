@@ -1,3 +1,4 @@
+import CapacityPlanner
 import ClusterHistory
 import SchedulingModel
 
@@ -69,7 +70,7 @@ struct Autoscaling {
         }
         var pod = template
         if shape.hasUnrecordedRules { pod.keepCompany(of: node) }
-        return pools.contains { pool in
+        return pools.labeled(for: [[pod]]).contains { pool in
             (!needsCloseNodes || pool.launchLevel != nil || pool.launchSharesNVLink)
                 && pool.offerings.contains { pod.fitsAlone(on: $0.template) }
         }

@@ -160,6 +160,7 @@ struct ReplayCloud {
                 BoughtMachine(number: self.firstNumber + position, offering: offering, launchSeconds: now))
             var node = offering.template
             node.name = NodeName(self.id(position).rawValue)
+            node.labels.merge(claim.labels) { $1 }
             node.labels["kubernetes.io/hostname"] = node.name.rawValue
             node.providerID = "sim:///\(claim.offering.zone)/\(node.name)"
             self.running[position] = Running(token: claim.token, usableSeconds: now + pool.bootSeconds, node: node)
