@@ -45,7 +45,7 @@ struct QueueRunTests {
                 """
                 POSITION  WORKLOAD  OWNER  PRIORITY  GPUS  WAITED  RESERVED  START
                 1         a/large   a      0         8     2d      n1        by 2026-01-03T01:00:00Z at the latest, after a/runs
-                2         b/small   b      0         1     30m     -         in about 60m, within 8h (estimate), after a/large
+                2         b/small   b      0         1     30m     -         in about 60m, within 7h (estimate), after a/large
 
                 """), "\(response.standardOutput)")
         #expect(response.status == .success)

@@ -83,6 +83,7 @@ extension PlanningCycle {
         if let pod = last?.pod, last?.delay.likely ?? 0 >= guess.likely {
             entry.awaitedPod = self.snapshot.pods[pod].key
         }
+        if let last { delay.latest = max(delay.latest, last.delay.latest + last.assumedSeconds) }
         // Borrowers get a notice of 90 seconds, and need some time to stop.
         let reclaimed = self.guarantees.reclaimSeconds[unit.subject].map { Double($0 - self.rules.now + 120) }
         if let seconds = reclaimed ?? self.endOfProbation(thatStarts: unit), seconds < delay.latest {
@@ -189,7 +190,9 @@ extension PlanningCycle {
         let runTime = self.snapshot.pods[pod].runTime
         var end = start + (runTime.statedSeconds.map { Delay(stated: Double($0)) } ?? Delay())
         end.earliest = start.earliest
-        return StatedSchedule.Release(delay: end, pod: end.likely > 0 ? pod : nil, thousandths: thousandths)
+        guard end.likely > 0 else { return StatedSchedule.Release(delay: end, thousandths: thousandths) }
+        let assumed = runTime.isStated ? 0 : Double(self.rules.assumedSeconds(of: self.snapshot.pods[pod]))
+        return StatedSchedule.Release(delay: end, pod: pod, thousandths: thousandths, assumedSeconds: assumed)
     }
 
     /// The fewest pods with devices with which the unit starts, and the size of the smallest.

@@ -13,6 +13,8 @@ struct StatedSchedule {
         var delay = Delay()
         var pod: Int?
         var thousandths: Int
+        /// How much later the end may be, because a pod that has yet to start states no run time.
+        var assumedSeconds: Double = 0
     }
 
     /// Capacity that is kept for a workload until that has run.
@@ -99,6 +101,7 @@ struct StatedSchedule {
         if passes { inTurn.delay.likely = 0 }
         var last = inTurn.delay.likely > onNodes.delay.likely ? inTurn : onNodes
         last.delay = inTurn.delay.notBefore(onNodes.delay)
+        last.assumedSeconds = max(inTurn.assumedSeconds, onNodes.assumedSeconds)
         return last
     }
 
