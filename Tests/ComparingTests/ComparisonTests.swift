@@ -1,5 +1,6 @@
 import ClusterHistory
 import ControlLoop
+import SchedulingCycle
 import SchedulingModel
 import TestSupport
 import Testing
@@ -15,6 +16,19 @@ struct ComparisonTests {
         story.add(.gpu("two", count: 1), at: 100, bound: ("b", 100), end: 3700)
         story.add(large, at: 100, bound: ("a", 3700), end: 7300)
         return story
+    }
+
+    @Test("jobs that a guarantee keeps from starting are no gain")
+    func notStarted() throws {
+        var (story, pod) = (Story(.a), PodState.gpu("bare", count: 8))
+        pod.stopCost = StopCost(.noRetries)
+        story.add(pod, at: 100, bound: ("a", 100), end: 3700)
+        var configuration = ControlLoopConfiguration()
+        configuration.planner.queue = .standard
+        configuration.planner.queue.guarantees = ["ml": 4, "other": 4]
+        let comparison = try Comparison(
+            story.history(until: 10_000), configuration: configuration, settings: story.settings)
+        #expect(comparison.headline.answer == "Berth would have done only 0 % of this work in the same time.")
     }
 
     @Test("packing saves a wait, idle GPUs and a node")

@@ -16,16 +16,16 @@ extension Comparison {
             \.self)
     }
 
-    /// The share of the observed work that a replay has done, if that is too little for a bill.
+    /// The share of the observed work that a replay has done, if that is too little for a comparison.
     func shortfall(of side: Side) -> Double? {
         let share = side.gpuHours / self.observed.gpuHours
-        return self.work.autoscaling.buys && share < Self.leastWorkShare ? share : nil
+        return share < Self.leastWorkShare ? share : nil
     }
 
     private func bill(_ key: String, _ title: String, _ side: Side) -> Figure {
         Figure(
             key: key, title: title, unit: .dollars, observed: self.observed.billUSD,
-            berth: self.shortfall(of: side) == nil ? side.billUSD : nil, noise: 0.05)
+            berth: self.work.autoscaling.buys && self.shortfall(of: side) != nil ? nil : side.billUSD, noise: 0.05)
     }
 
     /// What the bills rest on.

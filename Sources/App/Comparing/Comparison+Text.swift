@@ -29,6 +29,11 @@ extension Comparison {
             }
             return ("There is nothing to compare yet.", "The history has no new GPU job that Berth can replay.")
         }
+        if let share = self.shortfall(of: self.berth),
+            self.figures.contains(where: { $0.key == "jobsNotStarted" && $0.verdict == .worse })
+        {
+            return (Self.answer(forShareOfWork: share), "Some jobs would not have started. Check the guarantees.")
+        }
         guard let better = self.titles(.better) else {
             return ("Berth would have gained nothing on these jobs.", self.titles(.worse) ?? "")
         }
@@ -41,11 +46,14 @@ extension Comparison {
         }
     }
 
+    private static func answer(forShareOfWork share: Double) -> String {
+        "Berth would have done only \(NumberText.number(100 * share, 0)) % of this work in the same time."
+    }
+
     private var billHeadline: (answer: String, detail: String) {
         if let share = self.shortfall(of: self.berth) {
             return (
-                "Berth would have done only \(NumberText.number(100 * share, 0)) % of this work in the same time.",
-                "So there is no bill to compare. Check the limits of the pools."
+                Self.answer(forShareOfWork: share), "So there is no bill to compare. Check the limits of the pools."
             )
         }
         let bills = self.bills.filter { $0.berth != nil }
