@@ -32,6 +32,7 @@ struct GuaranteeTests {
             Self.pod("new", in: "b"),
         ]).table
         #expect(table.contains("a holds 16 of 8, 8 borrowed") && table.contains("evicts a/more"))
+        #expect(table.contains("evict a/more from n2, to take back borrowed GPUs"), "\(table)")
     }
 
     @Test("nothing is preempted for work that may not borrow")

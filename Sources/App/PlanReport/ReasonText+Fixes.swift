@@ -11,7 +11,7 @@ extension ReasonText {
         return pending.fix.map { fix in
             (self.shareAdvice(fix, pending) ?? self.spotAdvice(fix, pending) ?? self.correction(fix, pending)
                 ?? self.topologyWaitAdvice(fix, pending) ?? self.computeDomainAdvice(fix, pending)
-                ?? self.message(for: self.written(fix, pending)))
+                ?? self.reclaimAdvice(fix, pending) ?? self.message(for: self.written(fix, pending)))
                 + self.scope(of: fix, pending)
                 + (pending.fixTakesPlannedRoom ? "; this plan uses that capacity for other workloads" : "")
                 + self.objection(to: fix) + self.brokenSlices(fix) + self.moveAdvice(fix)
@@ -26,6 +26,14 @@ extension ReasonText {
             return nil
         }
         return "give each pod a claim of its own"
+    }
+
+    /// Only a guarantee evicts pods that have no lower priority.
+    func reclaimAdvice(_ fix: Fix, _ pending: PendingPod) -> String? {
+        guard case .preempt(let pods, let nodes) = fix, let priority = self.pods([pending.pod]).first?.priority,
+            self.pods(pods).contains(where: { $0.priority >= priority })
+        else { return nil }
+        return "evict \(Self.list(pods)) from \(Self.list(nodes)), to take back borrowed GPUs"
     }
 
     /// The fix for a gang whose preferred domain counts as required for now.

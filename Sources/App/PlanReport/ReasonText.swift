@@ -92,10 +92,12 @@ struct ReasonText: Sendable {
         if pending.contains(where: { $0.reason == .nodeAffinityMismatch }) {
             self.labelValues = Self.labelValues(of: snapshot.nodes)
         }
-        for case let fix? in pending.lazy.map(\.fix) {
-            guard case .preempt(let pods, _) = fix, let first = pods.first, self.evictionMessages[first]?.fix != fix
+        for pending in pending {
+            guard let fix = pending.fix, case .preempt(let pods, _) = fix, let first = pods.first,
+                self.evictionMessages[first]?.fix != fix
             else { continue }
-            self.evictionMessages[first] = (fix, self.message(for: fix) + self.objection(to: fix))
+            let message = self.reclaimAdvice(fix, pending) ?? self.message(for: fix)
+            self.evictionMessages[first] = (fix, message + self.objection(to: fix))
         }
         for pending in pending where pending.reason == .nodeAffinityMismatch {
             guard let index = snapshot.podIndex(of: pending.pod) else { continue }

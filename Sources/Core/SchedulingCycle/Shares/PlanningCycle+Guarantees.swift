@@ -134,7 +134,8 @@ extension PlanningCycle {
         self.guarantees.refused[unit.subject] = size > most ? .exceedsShare : .awaitsOwnShare
         let wait =
             size > most
-            ? "it needs \((size + 999) / 1000) GPUs, and can never fit in the \(most / 1000) that \(owner) may use"
+            ? "it needs \((size + 999) / 1000) GPU\(size > 1000 ? "s" : ""), "
+                + "and can never fit in the \(most / 1000) that \(owner) may use"
             : "it waits for the share of \(owner)"
         let remedy =
             hasBudget
