@@ -54,7 +54,8 @@ classes = {d["metadata"]["name"] for _, d in objects if d["kind"] == "PriorityCl
 for path, document in objects:
     template = document.get("spec", {}).get("template", {}).get("spec", {})
     used = template.get("priorityClassName")
-    if document["kind"] == "Deployment" and used not in classes:
+    # Berth's own Deployments need a priority class. A user's workload in the examples may have none.
+    if document["kind"] == "Deployment" and used not in classes and (used or path.parts[0] == "manifests"):
         fail(path, document, f"priority class {used} is not among the manifests; GKE refuses the system- classes here")
     if document["metadata"]["name"] == "berth" and "runAsUser" in template.get("securityContext", {}):
         fail(path, document, "it has a fixed user, which OpenShift refuses")
