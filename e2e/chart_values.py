@@ -94,6 +94,15 @@ def intended_changes(commit: str, values: Json) -> Iterator[str]:
         yield "/priorityClassName$"
 
 
+def without_new_gang_marks(objects: Objects) -> Objects:
+    """Takes the annotations that mark gangs since the last release out of the gate's conditions.
+
+    They gate more pods on purpose. The rest of each expression must stay as it was released.
+    """
+    released = "['berth.dev/pod-group', 'scheduling.k8s.io/group-name',"
+    return json.loads(json.dumps(objects).replace(f"{released} 'kueue.x-k8s.io/pod-group-name',", released))
+
+
 def mutations(value: Any) -> Iterator[Any]:
     """Copies of `value` with one part replaced, or with one unknown key. Equal list elements count once."""
     if isinstance(value, dict):
@@ -250,7 +259,7 @@ class Checks:
                 allowed = "|".join(intended_changes(commit, values))
                 # `--reuse-values` brings the released defaults.
                 for new in (self.render(values), self.render(chart.merge_values(values))):
-                    lost |= {path for path in losses(old, new) if not re.search(allowed, path)}
+                    lost |= {path for path in losses(old, without_new_gang_marks(new)) if not re.search(allowed, path)}
                     lost |= rights(old) ^ rights(new)
             self.check(f"{len(cases)} sets of values of {commit} keep their effect", not lost, sorted(lost))
 
