@@ -1,5 +1,8 @@
 import Testing
 
+@testable import CommandIO
+@testable import Inspection
+
 @Suite("Plans with guarantees")
 struct GuaranteeTests {
     private static let nodes = ["n1", "n2"].map { SmallPlan.node($0) }
@@ -33,6 +36,43 @@ struct GuaranteeTests {
         ]).table
         #expect(table.contains("a holds 16 of 8, 8 borrowed") && table.contains("evicts a/more"))
         #expect(table.contains("evict a/more from n2, to take back borrowed GPUs"), "\(table)")
+    }
+
+    /// What `berth explain b/new` says. The pod has waited for ten seconds, so it evicts no borrower yet.
+    private static func explanation(beside objects: [String]) -> String {
+        let waiting = SmallPlan.object(
+            "v1/Pod", "new", isExported: true, metadata: "namespace: b, creationTimestamp: '1970-01-01T00:16:30Z'",
+            "schedulerName: berth, \(SmallPlan.containers(gpus: 8))")
+        var request = Manifest.table
+        (request.explain, request.atSeconds) = ("b/new", 1000)
+        return PlanRun(request: request).respond(
+            to: [Manifest.file((Self.nodes + objects + [waiting]).joined(separator: "\n---\n"), name: "input.yaml")],
+            configuration: Manifest.file("queue: {guarantees: {a: 8, b: 8}}", name: "berth.yaml")
+        ).standardOutput
+    }
+
+    @Test(
+        "a team within its guarantee is told which work keeps its GPUs, and what would help",
+        arguments: [
+            ("false", 0, false, "a stop would end it", "berth.dev/may-be-stopped"),
+            ("true", 5, false, "it has a higher priority", "ask a to end that work"),
+            ("true", 0, true, "a PodDisruptionBudget covers it", "out of their PodDisruptionBudget"),
+        ])
+    func blockedGuarantee(consent: String, priority: Int, hasBudget: Bool, cause: String, remedy: String) {
+        let budget = SmallPlan.object(
+            "policy/v1/PodDisruptionBudget", "all", metadata: "namespace: a", "maxUnavailable: 0, selector: {}")
+        let running = [1, 2].map { Self.pod("r\($0)", in: "a", on: "n\($0)", consent: consent, priority: priority) }
+        let text = Self.explanation(beside: running + (hasBudget ? [budget] : []))
+        #expect(!text.contains("Nothing to do"), "\(text)")
+        #expect(["a holds 16 of 8", "a/r1", cause, remedy].allSatisfy { text.contains($0) }, "\(text)")
+    }
+
+    @Test("it has nothing to do if Berth can stop one of the borrowers")
+    func openGuarantee() {
+        let text = Self.explanation(beside: [
+            Self.pod("r1", in: "a", on: "n1"), Self.pod("r2", in: "a", on: "n2", consent: "true"),
+        ])
+        #expect(text.contains("Nothing to do") && !text.contains("may not stop"), "\(text)")
     }
 
     @Test("nothing is preempted for work that may not borrow")

@@ -49,9 +49,11 @@ struct DeviceHolders: Sendable {
 }
 
 extension PlanReport {
-    /// The idle holders in the pod's way. Without any, the holders that keep it waiting with no end in sight.
+    /// The idle holders in the pod's way. Without any, the holders that keep it from its guarantee, or waiting with no
+    /// end in sight.
     func holderText(for pending: PendingPod) -> String? {
         if let idle = self.idleText(for: pending) { return idle }
+        if let blocked = self.blockedGuarantee(of: pending) { return blocked.message(isConfined: self.isConfined) }
         guard self.newNodes[pending.pod] == nil, self.startingNodes[pending.pod] == nil, !self.waitsForTurn(pending.pod)
         else { return nil }
         return self.pod(pending.pod).flatMap { self.holders.text(for: pending, $0, isConfined: self.isConfined) }

@@ -115,6 +115,8 @@ extension PlanReport {
             lines += ["", "\(style.good("Planned on a node that is starting")): \(node)"]
         } else if let node = self.newNodes[pending.pod] {
             lines += ["", "\(style.good("Planned on a new node")): \(node)"]
+        } else if self.blockedGuarantee(of: pending) != nil, let advice = self.wayOut(of: pending) {
+            lines += ["", style.good("Fix"), "  \(advice)"]
         } else if self.needsOnlyToWait(pending) {
             lines += ["", "Nothing to do: it starts when its turn comes"]
         } else if let fix = pending.fix {

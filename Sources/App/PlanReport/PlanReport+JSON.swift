@@ -128,8 +128,17 @@ extension PlanReport {
                     .init("message", .string(self.message(for: pending))),
                     .init("evidence", evidence),
                     .init("fix", self.fixValue(of: pending, &listed)),
-                ] + notes)
+                ] + notes + self.guaranteeMembers(of: pending))
         }
+    }
+
+    private func guaranteeMembers(of pending: PendingPod) -> [ReportValue.Member] {
+        guard let blocked = self.blockedGuarantee(of: pending) else { return [] }
+        let members: [ReportValue.Member] = [
+            .init("message", .string(blocked.message(isConfined: self.isConfined))),
+            .init("advice", .string(blocked.advice)),
+        ]
+        return [.init("blockedGuarantee", .object(members))]
     }
 
     /// The most victims that the fix lists for every member of a gang.

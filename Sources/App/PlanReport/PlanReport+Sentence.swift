@@ -4,9 +4,12 @@ extension PlanReport {
     /// One or more sentences about why a pod is pending and what helps: the reason code, the evidence, and either the
     /// node that is bought for it or the smallest fix.
     public func sentence(for pending: PendingPod) -> String {
+        // The readers of a condition may not see other namespaces.
+        let holders: String? =
+            self.idleText(for: pending) ?? self.blockedGuarantee(of: pending)?.message(isConfined: true)
         let reason =
             "\(pending.reason.rawValue): \(self.message(for: pending))"
-            + (self.idleText(for: pending).map { ". In its way: \($0)" } ?? "")
+            + (holders.map { ". In its way: \($0)" } ?? "")
         if let node = self.startingNodes[pending.pod] { return "\(reason). Planned on node \(node), which is starting" }
         if let node = self.newNodes[pending.pod] { return "\(reason). Planned on a new node: \(node)" }
         if let shortfall = self.shortfall(of: pending.pod) {
@@ -24,7 +27,9 @@ extension PlanReport {
             return reason + fix
         }
         // The fix would be one more node, which cannot be bought.
-        if case .addNodes? = pending.fix { return "\(reason). \(obstacle)" }
+        if case .addNodes? = pending.fix {
+            return "\(reason). \(obstacle)" + (self.blockedGuarantee(of: pending).map { ". Fix: \($0.advice)" } ?? "")
+        }
         return "\(reason). \(obstacle)\(fix)"
     }
 
@@ -33,7 +38,9 @@ extension PlanReport {
         if let node = self.startingNodes[pending.pod] {
             return "wait until node \(node) is ready; it is still starting"
         }
-        return self.needsOnlyToWait(pending) ? nil : self.reasons.fixMessage(pending)
+        let fix: String? = self.needsOnlyToWait(pending) ? nil : self.reasons.fixMessage(pending)
+        guard let blocked = self.blockedGuarantee(of: pending) else { return fix }
+        return blocked.advice + (fix.map { "; or \($0)" } ?? "")
     }
 
     /// Whether the pod waits for its turn, and nothing short of more nodes would start it sooner.

@@ -9,7 +9,7 @@ extension PlanReport {
             of: self.plan.shares.first { $0.owner == owner } ?? GuaranteedShare(owner: owner, held: 0, guaranteed: 0))
     }
 
-    private static func text(of share: GuaranteedShare) -> String {
+    static func text(of share: GuaranteedShare) -> String {
         func gpus(_ thousandths: Int) -> String {
             thousandths.isMultiple(of: 1000)
                 ? String(thousandths / 1000) : AmountText.oneDecimal(Double(thousandths) / 1000)

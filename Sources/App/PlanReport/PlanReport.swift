@@ -47,6 +47,8 @@ public struct PlanReport: Sendable {
     let holders: DeviceHolders
     /// For each waiting pod, the position of its workload in `plan.queue`.
     let queuePositions: [PodKey: Int]
+    /// By position in `plan.queue`.
+    let blockedGuarantees: [Int: BlockedGuarantee]
     let reservedNodeByPod: [PodKey: NodeName]
     private let hierarchy: GroupHierarchy
     private let placements: [PodGroupKey: GroupPlacement]
@@ -60,6 +62,7 @@ public struct PlanReport: Sendable {
         self.queuePositions = Dictionary(
             plan.queue.indices.flatMap { entry in plan.queue[entry].pods.map { ($0, entry) } }
         ) { $1 }
+        self.blockedGuarantees = BlockedGuaranteeSearch.search(plan, in: snapshot)
         let reserved = plan.reservations.flatMap(\.places)
         self.reservedNodeByPod = Dictionary(reserved.map { ($0.pod, $0.node) }) { $1 }
         self.hierarchy = GroupHierarchy(snapshot.groups)

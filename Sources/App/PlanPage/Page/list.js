@@ -379,8 +379,11 @@ class ListView {
     const lines = this.#evidence(page, item);
     if (!item.isQueued && obstacleText(item.turn)) lines.push(element('p', {}, `The start is ${item.turn.start.message}.`));
     if (entry.idleHolders) lines.push(element('p', {}, `In its way: ${entry.idleHolders}`));
-    if (!waitsForTurn || purchases.length || entry.newNode) lines.push(element('h3', {}, 'What would help'));
+    const blocked = entry.blockedGuarantee;
+    if (blocked) lines.push(element('p', {}, `In its way: ${blocked.message}.`));
+    if (!waitsForTurn || purchases.length || entry.newNode || blocked) lines.push(element('h3', {}, 'What would help'));
     else if (fix) lines.push(element('h3', {}, 'To start sooner'));
+    if (blocked) lines.push(element('p', {}, `${blocked.advice.replace(/^./, letter => letter.toUpperCase())}.`));
     for (const purchase of purchases) {
       const onDemand =
         purchase.onDemandPricePerHourUSD == null ? '' : ` (on demand ${dollars(purchase.onDemandPricePerHourUSD)})`;
@@ -397,7 +400,7 @@ class ListView {
       lines.push(element('p', {}, element('strong', {}, 'Nothing to do'), `: a new node is on its way, ${entry.newNode}.`));
     } else if (!fix) {
       const text = waitsForTurn ? 'Nothing to do: it waits for its turn.' : 'No single change was found that would help.';
-      if (!purchases.length) lines.push(element('p', {}, text));
+      if (!purchases.length && !blocked) lines.push(element('p', {}, text));
     } else {
       lines.push(
         element('p', {}, purchases.length ? 'Or: ' : null, element('strong', {}, itemFixText(item)), fixRemark(fix)),

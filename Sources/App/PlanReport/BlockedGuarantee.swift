@@ -1,0 +1,58 @@
+import SchedulingModel
+
+/// Borrowers that keep a workload waiting within its owner's guarantee, because Berth may not stop them.
+struct BlockedGuarantee: Sendable {
+    enum Cause: Hashable, Sendable {
+        case notPreemptible
+        case higherPriority
+        case doNotDisrupt
+        case endsWork
+        case budget
+    }
+
+    let owner: String
+    /// The share of the owner of `pods`.
+    let borrower: GuaranteedShare
+    let cause: Cause
+    let pods: [PodKey]
+
+    /// - Parameter isConfined: Whether the reader may not see the pods and the share of another namespace.
+    func message(isConfined: Bool) -> String {
+        let why: String =
+            switch self.cause {
+            case .notPreemptible: "it is not preemptible"
+            case .higherPriority: "it has a higher priority"
+            case .doNotDisrupt: "it is marked not to be disrupted"
+            case .endsWork: "a stop would end it"
+            case .budget: "a PodDisruptionBudget covers it"
+            }
+        let text: String =
+            "\(self.owner) is within its guarantee, but \(self.borrower.owner) uses borrowed GPUs for work that Berth "
+            + "may not stop, because \(why)"
+        guard !isConfined else { return text }
+        let names: String = AmountText.list(NameFolding.fold(self.pods.map(\.description)))
+        return "\(text): \(names); \(PlanReport.text(of: self.borrower))"
+    }
+
+    var advice: String {
+        let end: String = "ask \(self.borrower.owner) to end that work"
+        return switch self.cause {
+        case .notPreemptible, .higherPriority: end
+        case .doNotDisrupt, .endsWork: "\(end), or to annotate its pods with \(StopCost.consentKey): \"true\""
+        case .budget: "\(end), or to take its pods out of their PodDisruptionBudget"
+        }
+    }
+}
+
+extension PlanReport {
+    /// Nil if the pod gets a new node, or if the plan has found a smaller fix than more nodes.
+    func blockedGuarantee(of pending: PendingPod) -> BlockedGuarantee? {
+        guard let blocked = self.queuePositions[pending.pod].flatMap({ self.blockedGuarantees[$0] }),
+            self.newNodes[pending.pod] == nil, self.startingNodes[pending.pod] == nil
+        else { return nil }
+        switch pending.fix {
+        case .addNodes?, nil: return blocked
+        default: return nil
+        }
+    }
+}

@@ -1,0 +1,114 @@
+import SchedulingModel
+
+/// Finds the waiting workloads that would fit if all borrowers left, but not if only those left that Berth may stop.
+///
+/// It counts the devices of each node, and ignores other resources and topology. So it can miss such a workload.
+struct BlockedGuaranteeSearch {
+    private struct Node {
+        let state: NodeState
+        /// Thousandths of a device that are free, or that borrowers hold.
+        var thousandths: Int
+        var borrowers: [(pod: PodState, cause: BlockedGuarantee.Cause?)] = []
+    }
+
+    /// Equal demands share one search.
+    private struct Demand: Hashable {
+        let owner: String
+        let priority: Int32
+        let podCount: Int
+        let requests: ResourceAmounts
+        let constraints: SchedulingConstraints
+    }
+
+    /// With guarantees, an owner is a namespace.
+    private let shares: [String: GuaranteedShare]
+    private var nodes: [Node]
+
+    /// The blocked workloads by their position in `plan.queue`.
+    ///
+    /// - Complexity: O(1) unless an owner borrows. Then linear in the cluster for each different demand within a
+    ///   guarantee.
+    static func search(_ plan: Plan, in snapshot: ClusterSnapshot) -> [Int: BlockedGuarantee] {
+        guard !plan.queue.isEmpty, plan.shares.contains(where: { $0.borrowed > 0 }) else { return [:] }
+        let search = Self(plan, snapshot)
+        var due: [String: Int] = search.shares.mapValues { $0.guaranteed - $0.held }
+        var answers: [Demand: BlockedGuarantee?] = [:]
+        var found: [Int: BlockedGuarantee] = [:]
+        for (position, entry) in plan.queue.enumerated() where due[entry.owner, default: 0] > 0 {
+            let pods = entry.pods.compactMap(snapshot.podIndex).map { snapshot.pods[$0] }.filter(\.usesDevices)
+            let thousandths: Int = pods.reduce(0) { $0 + $1.thousandthsOfShare }
+            guard let pod = pods.first, entry.start != .unknown(.doesNotFit),
+                thousandths <= due[entry.owner, default: 0]
+            else { continue }
+            due[entry.owner, default: 0] -= thousandths
+            let demand = Demand(
+                owner: entry.owner, priority: pod.priority, podCount: pods.count, requests: pod.requests,
+                constraints: pod.constraints)
+            let answer: BlockedGuarantee? = answers[demand] ?? search.blockers(of: demand, like: pod)
+            answers.updateValue(answer, forKey: demand)
+            found[position] = answer
+        }
+        return found
+    }
+
+    private init(_ plan: Plan, _ snapshot: ClusterSnapshot) {
+        self.shares = Dictionary(plan.shares.map { ($0.owner, $0) }) { $1 }
+        self.nodes = snapshot.nodes.map { node in
+            let claimable: Int = node.claimableDevices?.devices.count(where: \.isAccelerator) ?? 0
+            let count: Int = max(claimable, node.devicePools.reduce(0) { $0 + $1.deviceCount })
+            return Node(state: node, thousandths: node.isClosed ? 0 : 1000 * count)
+        }
+        let placed: [PodKey: NodeName] = Dictionary(plan.assignments.map { ($0.pod, $0.node) }) { $1 }
+        let spentBudgets: [DisruptionBudget] = snapshot.budgets.filter { $0.disruptionsAllowed <= 0 }
+        for pod in snapshot.pods where pod.usesDevices && !pod.isTerminating && pod.standIn == nil {
+            guard let index = (pod.node ?? placed[pod.key]).flatMap(snapshot.nodeIndex) else { continue }
+            if self.shares[pod.key.namespace]?.borrowed ?? 0 > 0, !pod.isDaemonOrStaticPod {
+                self.nodes[index].borrowers.append((pod, Self.cause(protecting: pod, spentBudgets)))
+            } else {
+                self.nodes[index].thousandths -= pod.thousandthsOfShare
+            }
+        }
+    }
+
+    private static func cause(protecting pod: PodState, _ spentBudgets: [DisruptionBudget]) -> BlockedGuarantee.Cause? {
+        if pod.isProtected { return .notPreemptible }
+        if spentBudgets.contains(where: { $0.covers(pod) }) { return .budget }
+        if pod.yieldsToGuarantees { return nil }
+        return pod.refusesDisruption ? .doNotDisrupt : .endsWork
+    }
+
+    /// Of several owners or causes, names the one with the most pods, and among these the first by node.
+    private func blockers(of demand: Demand, like pod: PodState) -> BlockedGuarantee? {
+        let size: Int = max(1, pod.thousandthsOfShare)
+        var (placeCount, blockedCount): (Int, Int) = (0, 0)
+        var blockers: [(pod: PodState, cause: BlockedGuarantee.Cause)] = []
+        for node in self.nodes where node.thousandths >= size && pod.couldUseDevices(of: node.state) {
+            let staying: [(pod: PodState, cause: BlockedGuarantee.Cause)] = node.borrowers.compactMap { other, cause in
+                (other.priority > pod.priority ? .higherPriority : cause).map { (other, $0) }
+            }
+            let places: Int = max(0, staying.reduce(node.thousandths) { $0 - $1.pod.thousandthsOfShare }) / size
+            placeCount += places
+            guard placeCount < demand.podCount else { return nil }
+            blockedCount += node.thousandths / size - places
+            if node.thousandths / size > places { blockers += staying }
+        }
+        let groups = blockers.grouped { [$0.pod.key.namespace, "\($0.cause)"] }
+        guard placeCount + blockedCount >= demand.podCount, let most = groups.max(by: { $0.count < $1.count }),
+            let borrower = self.shares[most[0].pod.key.namespace]
+        else { return nil }
+        return BlockedGuarantee(
+            owner: demand.owner, borrower: borrower, cause: most[0].cause, pods: most.map(\.pod.key).sorted())
+    }
+}
+
+extension PodState {
+    /// What the pod adds to its owner's share, as the queue counts it: a slot without a declared size is 100.
+    fileprivate var thousandthsOfShare: Int {
+        self.deviceRequests.reduce(1000 * self.claimedWorkDeviceCount) { sum, request in
+            switch request.kind {
+            case .whole, .mig: sum + 1000 * request.count
+            case .slot, .fraction: sum + request.count * (request.thousandthsPerDevice ?? 100)
+            }
+        }
+    }
+}
