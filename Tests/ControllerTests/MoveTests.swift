@@ -5,6 +5,7 @@ import Foundation
 import KubernetesAPI
 import KubernetesClient
 import LoopImport
+import PlanReport
 import SchedulingModel
 import Testing
 
@@ -66,6 +67,34 @@ struct MoveTests {
         let bought = await world.cloud.boughtCount
         #expect(bought == 2)
         #expect(world.bearer.forbidden.isEmpty)
+    }
+
+    @Test("a pod that has a checkpoint notice is not called terminating")
+    func explainsNotice() async throws {
+        let world = try SpotWorld(capacity: [Self.spot: 4], configuration: Self.configuration())
+        try await world.run(as: "one", Self.impatient) {
+            for name in ["a", "b"] { world.addOwnedPod(name, gpus: 6, mayMove: false) }
+            try await eventually("two nodes are in use") {
+                Set([try await world.runs("a"), try await world.runs("b")].compactMap(\.self)).count == 2
+            }
+            world.addOwnedPod("c", gpus: 2)
+            try await eventually("c runs beside one of them") { try await world.runs("c") != nil }
+            let node = try #require(try await world.runs("c"))
+            try await world.endPod(try await world.runs("a") == node ? "a" : "b")
+            try await eventually("c has its notice") { try await world.checkpoint("c") != nil }
+            // This pod fits nowhere. It only causes a new plan during the notice.
+            world.addOwnedPod("d", gpus: 64)
+            var texts: (pod: String, node: String) = ("", "")
+            try await eventually("the plan counts on the eviction of c") {
+                guard let report = await world.controller.report,
+                    let pod = report.snapshot.pods.first(where: { $0.key.name == "c" && $0.isTerminating })
+                else { return false }
+                texts = (report.explanation(of: .pod(pod.key)), report.explanation(ofNode: NodeName(node)) ?? "")
+                return true
+            }
+            #expect(texts.pod.contains("Berth is about to evict it") && !texts.pod.contains("Terminating"))
+            #expect(texts.node.contains("/c (to be evicted)"))
+        }
     }
 
     /// Checks that the node was first cordoned, then emptied, then deleted.

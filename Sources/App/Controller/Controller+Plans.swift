@@ -24,6 +24,7 @@ extension Controller {
             (report.queued, report.savings) = (queued, savings)
             report.warnOfMissingGates(configuration) { cache.object(.pods, $0) }
             report.noteHiddenPods(from: autoscaler, configuration) { cache.object(.pods, $0) }
+            report.notePodsToEvict { cache.object(.pods, $0) }
             report.reviewGuarantees(
                 namespaces: Set(cache.objects(ResourcePath(apiVersion: "v1", plural: "namespaces")).map(\.key.name)))
             return report

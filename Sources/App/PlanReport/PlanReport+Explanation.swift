@@ -52,6 +52,9 @@ extension PlanReport {
         case .bound(let node) where self.unbound.contains(pod.key):
             (pod.constraints.requiredNodeAffinity?.onlyNode == nil ? "Released to" : "Pinned by its node affinity to")
                 + " \(node). Its scheduler has not bound it yet"
+        case .bound(let node) where self.podsToEvict.contains(pod.key):
+            "Still on \(node). Berth is about to evict it; if it has a checkpoint notice, at the time in its "
+                + "annotation berth.dev/checkpoint-by"
         case .bound(let node):
             pod.isTerminating
                 ? "Terminating on \(node). It holds its resources until it has ended"

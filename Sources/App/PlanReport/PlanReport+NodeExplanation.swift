@@ -107,8 +107,9 @@ extension PlanReport {
         var columns = AlignedColumns()
         columns.add("POD", "DEVICES", "GANG")
         for pod in pods {
+            let state: String = self.podsToEvict.contains(pod.key) ? " (to be evicted)" : " (terminating)"
             columns.add(
-                pod.key.description + (pod.isTerminating ? " (terminating)" : ""), String(pod.deviceCount),
+                pod.key.description + (pod.isTerminating ? state : ""), String(pod.deviceCount),
                 self.gang(ofMember: pod.key)?.description ?? "-")
         }
         return title + columns.lines(indentation: 2)

@@ -30,6 +30,8 @@ public struct PlanReport: Sendable {
     public var startingNodes: [PodKey: NodeName] = [:]
     /// Pods that Berth released to a node and that their scheduler has not bound yet.
     public var unbound: Set<PodKey> = []
+    /// Pods that are terminating in the snapshot, but still run: Berth evicts them after their notice or dry runs.
+    package var podsToEvict: Set<PodKey> = []
     /// Started gangs that broken nodes affect.
     package var impairedGangs: [ImpairedGang] = []
     /// The pods and gangs that hold devices and do no work, the most devices first.
