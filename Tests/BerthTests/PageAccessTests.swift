@@ -106,7 +106,7 @@ struct PageAccessTests {
             var pages = pages
             pages.access = nil
             let response = await RemoteExplanation.ask(PageTransport(pages: pages), "node/n", at: "http://c")
-            #expect(response.standardOutput.hasPrefix("Node n") && response.status == .somethingPending)
+            #expect(response.standardOutput.contains("Node n\n") && response.status == .somethingPending)
         }
     }
 
@@ -189,6 +189,18 @@ struct PageAccessTests {
             #expect(answer.standardOutput.hasPrefix("Dry run:") && answer.standardOutput.contains("Gang ml/g"))
             let refused = await RemoteExplanation.ask(transport, "g", in: "ml", at: "http://c")
             #expect(refused.status == .unavailable && refused.standardError.contains("kubectl port-forward"))
+        }
+    }
+
+    @Test("the explanation of a node begins with the dry run too", arguments: ["node/n", "n"])
+    func nodeInDryRun(name: String) async throws {
+        let world = try await World()
+        try await world.addReservation()
+        let token = try await world.token("admin", listingIn: nil)
+        try await world.withPages { pages in
+            let transport = PageTransport(pages: pages)
+            let answer = await RemoteExplanation.ask(transport, name, at: "http://c") { "Bearer \(token)" }
+            #expect(answer.standardOutput.hasPrefix("Dry run:") && answer.standardOutput.contains("Node n\n"))
         }
     }
 

@@ -147,7 +147,7 @@ struct ControllerPages: Sendable {
         guard var report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
         if isConfined { report = report.confined }
         func explained(_ text: String) -> ServedAnswer {
-            var answer = ServedAnswer.text(text)
+            var answer = ServedAnswer.text(self.note + text)
             answer.headers.append((Self.pendingHeader, String(report.plan.pending.count + report.heldByKueueCount)))
             return answer
         }
@@ -162,7 +162,7 @@ struct ControllerPages: Sendable {
         let subjects = report.subjects(called: name, in: namespace).filter { !isConfined || $0.namespace == namespace }
         let ownName = "\(namespace ?? "")/\(name.split(separator: "/", maxSplits: 1).last ?? "")"
         let queued = report.explanation(ofQueued: isConfined ? ownName : name, in: namespace)
-        if let queued, subjects.isEmpty { return explained(self.note + queued) }
+        if let queued, subjects.isEmpty { return explained(queued) }
         guard let subject = subjects.first else {
             let message = report.notFound(name, in: namespace, looksElsewhere: !isConfined)
             return .text(SafeText.lines([message]), status: 404)
@@ -171,7 +171,7 @@ struct ControllerPages: Sendable {
             let names = subjects.prefix(4).map(\.name).joined(separator: ", ")
             return .text(SafeText.lines(["\(name) could mean \(names)\(subjects.count > 4 ? ", …" : "")"]), status: 404)
         }
-        return explained(self.note + (queued.map { $0 + "\n" } ?? "") + report.explanation(of: subject))
+        return explained((queued.map { $0 + "\n" } ?? "") + report.explanation(of: subject))
     }
 
     private static func text(_ counts: SchedulerExtender.Counts) -> String {
