@@ -1,4 +1,5 @@
 import Foundation
+import KubernetesAPI
 import Testing
 
 @testable import CommandIO
@@ -114,5 +115,39 @@ struct StopCostPlanTests {
         for part in ["ends its work", "whether its Workflow replaces the pod", "berth.dev/checkpoint-every: 30m"] {
             #expect(text.contains(part))
         }
+    }
+
+    private static let every: String = "annotations: {berth.dev/checkpoint-every: 30m}"
+    private static let template: String = "template: {spec: {\(SmallPlan.containers(gpus: 8))}}"
+
+    @Test(
+        "the planned pods of a RayJob, and of a JobSet's Job template, resume if it says so",
+        arguments: [
+            SmallPlan.object(
+                "ray.io/v1/RayJob", "r", metadata: every,
+                "backoffLimit: 1, rayClusterSpec: {headGroupSpec: {\(template)}, "
+                    + "workerGroupSpecs: [{groupName: w, replicas: 1, \(template)}]}"),
+            SmallPlan.object(
+                "jobset.x-k8s.io/v1alpha2/JobSet", "s",
+                "failurePolicy: {maxRestarts: 9}, "
+                    + "replicatedJobs: [{name: w, replicas: 2, template: {metadata: {\(every)}, spec: {\(template)}}}]"),
+        ])
+    func plannedPods(workload: String) {
+        let table = SmallPlan([workload], configuration: Self.pools()).table
+        #expect(table.contains("To buy") && !table.contains("would save"), "\(table)")
+        #expect(Self.stops(of: [workload], under: "pending") == ["resumes", "resumes"])
+    }
+
+    private static func stops(of objects: [String], under key: String) -> [String?] {
+        let file = Manifest.file(objects.joined(separator: "\n---\n"), name: "input.yaml")
+        let plan = JSONTree(parsing: PlanRun(request: Manifest.json).respond(to: [file]).standardOutput)
+        return plan?[key]?.elements.map { $0["stop"]?.string } ?? []
+    }
+
+    @Test("the JSON says what the stop of each placed and pending pod costs")
+    func json() {
+        let objects = [SmallPlan.node("a"), Self.job(""), SmallPlan.pod("bare", on: nil, gpus: 9)]
+        #expect(Self.stops(of: objects, under: "placements") == ["repeats"])
+        #expect(Self.stops(of: objects, under: "pending") == ["ends"])
     }
 }

@@ -96,4 +96,45 @@ struct StopCostTests {
             annotations: annotation, podSpec: ", volumes: [{name: v, emptyDir: {\(medium)}}]")
         #expect(cluster.pod("p")?.stopCost.hasLocalData == isLocal)
     }
+
+    @Test(
+        "a misspelled key gets a warning, on a pod and on its job",
+        arguments: [
+            ("berth.dev/checkpoint-evry", 1), ("berth.dev/checkpointEvery", 1), ("berth.io/checkpoint-every", 1),
+            ("berth.dev/checkpoint-interval", 1), ("checkpoint-every", 1), ("berth.dev/checkpoint-by", 0),
+            ("example.com/checkpoint-every", 0), ("berth.dev/checkpoint-every", 0),
+        ])
+    func misspelled(key: String, warningCount: Int) {
+        let job = "{apiVersion: batch/v1, kind: Job, metadata: {name: j, annotations: {\(key): 30m}}, "
+        for cluster in [
+            Self.job.cluster(annotations: "\(key): 30m"), ManifestImport.cluster(job + "spec: {\(Self.template)}}"),
+        ] {
+            #expect(cluster.findings.count { $0.severity == .warning && $0.description.contains(key) } == warningCount)
+        }
+    }
+
+    private static let every: String = "annotations: {berth.dev/checkpoint-every: 30m}"
+
+    @Test("a CronJob gets a warning unless its Jobs get the annotation too", arguments: [true, false])
+    func cronJob(isOnTemplate: Bool) {
+        let cluster = ManifestImport.cluster(
+            """
+            {apiVersion: batch/v1, kind: CronJob, metadata: {name: c, \(Self.every)}, spec: {schedule: '@daily',
+              jobTemplate: {metadata: {\(isOnTemplate ? Self.every : "")}, spec: {\(Self.template)}}}}
+            """)
+        #expect(cluster.findings.contains { $0.expected.contains("spec.jobTemplate.metadata") } == !isOnTemplate)
+    }
+
+    @Test("the running pods of a RayJob resume if it says so")
+    func runningRayJob() {
+        func owner(_ kind: String) -> String {
+            "ownerReferences: [{apiVersion: ray.io/v1, kind: \(kind), name: o, controller: true}]"
+        }
+        let cluster = ManifestImport.cluster(
+            ManifestImport.node(),
+            ManifestImport.pod(labels: "ray.io/node-type: worker", spec: "nodeName: n1", metadata: owner("RayCluster")),
+            "{apiVersion: ray.io/v1, kind: RayCluster, metadata: {name: o, uid: c, \(owner("RayJob"))}, spec: {}}",
+            "{apiVersion: ray.io/v1, kind: RayJob, metadata: {name: o, uid: j, \(Self.every)}, spec: {}}")
+        #expect(cluster.pod("p")?.stopCost.checkpointSeconds == 1800)
+    }
 }

@@ -64,7 +64,8 @@ extension PlanReport {
                 .init("rank", .optional(assignment.rank.map(Int64.init))),
                 .init("node", .string(assignment.node.rawValue)),
                 .init("devices", .array(assignment.devices.map(Self.value(of:)))),
-            ] + (claimed.devices.isEmpty ? [] : [.init("claimedDevices", claimed.value)]))
+            ] + (claimed.devices.isEmpty ? [] : [.init("claimedDevices", claimed.value)])
+                + self.stopMembers(of: assignment.pod))
     }
 
     private static func value(of device: DeviceAssignment) -> ReportValue {
@@ -128,7 +129,7 @@ extension PlanReport {
                     .init("message", .string(self.message(for: pending))),
                     .init("evidence", evidence),
                     .init("fix", self.fixValue(of: pending, &listed)),
-                ] + notes + self.guaranteeMembers(of: pending))
+                ] + notes + self.guaranteeMembers(of: pending) + self.stopMembers(of: pending.pod))
         }
     }
 
@@ -139,6 +140,12 @@ extension PlanReport {
             .init("advice", .string(blocked.advice)),
         ]
         return [.init("blockedGuarantee", .object(members))]
+    }
+
+    /// Empty for a pod that was not imported.
+    private func stopMembers(of pod: PodKey) -> [ReportValue.Member] {
+        guard let cost = self.pod(pod)?.stopCost, cost.cause != .unstated else { return [] }
+        return [.init("stop", .string(cost.kind.name))]
     }
 
     /// The most victims that the fix lists for every member of a gang.

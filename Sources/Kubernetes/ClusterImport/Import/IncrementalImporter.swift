@@ -166,6 +166,7 @@ public final class IncrementalImporter {
         if let object, key.kind.workload != nil {
             found += DeadlineAnnotations.findings(ofWorkload: object) + StopCostReader.findings(ofWorkload: object)
         }
+        if let object, key.kind == .cronJob { found += StopCostReader.findings(ofCronJob: object) }
         self.setFindings(found, about: key)
         if key.kind == .node || key.kind == .csiNode || key.kind == .nodeResourceTopology {
             // Most node updates do not affect the node's pods. `importNodes` marks the pods stale if the imported node

@@ -52,6 +52,7 @@ extension JobSet {
             spec.template.spec.tolerations.append(
                 PodSpec.Toleration(key: JobSetKeys.noSchedule, effect: .noSchedule))
         }
+        StopCostReader.inherit(from: replicated.template.metadata, into: &spec.template)
         metadata.creationSeconds = self.metadata.creationSeconds
         return Job(metadata: metadata, spec: spec)
     }

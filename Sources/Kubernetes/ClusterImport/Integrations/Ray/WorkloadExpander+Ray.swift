@@ -21,6 +21,10 @@ extension WorkloadExpander {
                 served.workerGroups[index].template.metadata.labels[RayKeys.serve] = "true"
             }
         }
+        StopCostReader.inherit(from: owner.metadata, into: &served.headTemplate)
+        for index in served.workerGroups.indices {
+            StopCostReader.inherit(from: owner.metadata, into: &served.workerGroups[index].template)
+        }
         self.expand(served, of: workload)
     }
 
