@@ -75,6 +75,22 @@ struct SchedulerExtenderTests {
         #expect(try [passing("second"), passing("first")] == [[], ["a"]])
     }
 
+    @Test(
+        "an unreadable GPU amount or a missing list of nodes gets an error, and books nothing",
+        arguments: [
+            (#""1""#, #""many""#), (#""1""#, #""-1""#), (#""1""#, "[]"), (#"["a"]"#, "null"), (#"["a"]"#, #""a""#),
+            (#","Nodes":null,"NodeNames":["a"]"#, ""),
+        ])
+    func malformed(right: String, wrong: String) throws {
+        let extender = try Self.extender(self.nodes, [])
+        _ = extender.keepBookings()
+        let text = String(decoding: Self.args(Self.pod("p", gpus: 1), ["a"]), as: UTF8.self)
+        let body = Array(text.replacing(right, with: wrong).utf8)
+        #expect(throws: SchedulerExtender.Refusal.self) { try Self.tree(extender.filter(body)).text }
+        #expect(throws: SchedulerExtender.Refusal.self) { try Self.tree(extender.prioritize(body)).text }
+        #expect(extender.unconfirmedBookings.isEmpty)
+    }
+
     @Test("a single pod fits next to planned ones; nodes that are full and nodes that never fit are distinguished")
     func filter() throws {
         let pods: [PodState] = [.gpu("held", count: 6, on: "a"), .gpu("p", count: 4)]

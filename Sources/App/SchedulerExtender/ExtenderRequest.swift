@@ -19,13 +19,20 @@ struct ExtenderRequest {
     /// The complete Node objects, in the same order as `names`, if the scheduler sends them instead of names.
     private let nodes: [JSONValue]?
 
-    init(_ body: [UInt8]) throws(SchedulerExtender.Refusal) {
+    /// - Parameter needsNodes: False for `ExtenderPreemptionArgs`, which have no list of nodes.
+    init(_ body: [UInt8], needsNodes: Bool = true) throws(SchedulerExtender.Refusal) {
         guard let document = body.withUnsafeBytes({ try? JSONDocument(parsing: $0) }), document.root.isObject else {
             throw .unreadable("body: found \(body.count) bytes that are not a JSON object, expected ExtenderArgs")
         }
         let root = document.root
         guard let pod = root["Pod"], pod.isObject, pod["metadata"]?["name"]?.string != nil else {
             throw .unreadable("Pod: expected a pod with a name")
+        }
+        if let resource = Self.unreadableResource(of: pod) {
+            throw .unreadable("Pod: expected an amount of \(resource.prefix(80)) such as 2")
+        }
+        guard !needsNodes || root["NodeNames"]?.kind == .array || root["Nodes"]?.isObject == true else {
+            throw .unreadable("NodeNames or Nodes: expected a list of nodes")
         }
         self.pod = pod
         if let names = root["NodeNames"].flatMap({ JSONStrings(elementsOf: $0) }) {
@@ -46,6 +53,29 @@ struct ExtenderRequest {
         let meta = Self.candidates(root["NodeNameToMetaVictims"]) { $0["UID"]?.string }
         let full = Self.candidates(root["NodeNameToVictims"]) { $0["metadata"]?["uid"]?.string }
         self.victims = (meta.isEmpty ? full : meta).sorted { $0.node < $1.node }
+    }
+
+    /// The first extended resource whose amount no API server would accept. The pod would otherwise pass every node.
+    private static func unreadableResource(of pod: JSONValue) -> String? {
+        self.extendedResources(of: pod).first { _, amount in
+            let text: String = amount.string ?? amount.number.map { "\($0)" } ?? ""
+            return (try? Quantity(parsing: text))?.isNegative ?? true
+        }?.name
+    }
+
+    /// The requests and limits of all containers whose names have a prefix.
+    private static func extendedResources(of pod: JSONValue) -> [(name: String, amount: JSONValue)] {
+        var found: [(name: String, amount: JSONValue)] = []
+        for list in ["containers", "initContainers"].compactMap({ pod["spec"]?[$0] }) {
+            for container in list.elements {
+                for amounts in ["limits", "requests"].compactMap({ container["resources"]?[$0] }) {
+                    for (name, amount) in amounts.members where name.utf8.contains(UInt8(ascii: "/")) {
+                        found.append((name, amount))
+                    }
+                }
+            }
+        }
+        return found
     }
 
     private static func candidates(_ value: JSONValue?, uid: (JSONValue) -> String?) -> [Candidate] {
@@ -69,16 +99,8 @@ struct ExtenderRequest {
 
     /// Whether a resource or an annotation could request a device. A cheap check before the pod is imported.
     var mayAskForDevices: Bool {
-        let spec = self.pod["spec"]
-        let containers = ["containers", "initContainers"].flatMap { key in
-            spec?[key].map { Array($0.elements) } ?? []
-        }
-        let asks = containers.contains { container in
-            ["limits", "requests"].contains { kind in
-                container["resources"]?[kind]?.members.contains { $0.key.utf8.contains(UInt8(ascii: "/")) } ?? false
-            }
-        }
-        return asks || self.pod["metadata"]?["annotations"]?.members.contains { _ in true } ?? false
+        !Self.extendedResources(of: self.pod).isEmpty
+            || self.pod["metadata"]?["annotations"]?.members.contains { _ in true } ?? false
     }
 
     /// The positions of the candidate nodes; nil for those that the plan does not contain.

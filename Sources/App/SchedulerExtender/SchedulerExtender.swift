@@ -174,7 +174,7 @@ public final class SchedulerExtender: Sendable {
     /// - Parameter body: `ExtenderPreemptionArgs`.
     /// - Returns: `ExtenderPreemptionResult`.
     public func preempt(_ body: [UInt8]) throws(Refusal) -> [UInt8] {
-        let request = try ExtenderRequest(body)
+        let request = try ExtenderRequest(body, needsNodes: false)
         let answer = try self.ask(request) { view, subject -> [JSONTree.Member] in
             guard case .pod(let pod) = subject else { return [] }
             if let planned = view.plannedVictims(of: pod),
