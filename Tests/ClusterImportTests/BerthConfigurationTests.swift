@@ -23,6 +23,14 @@ struct BerthConfigurationTests {
     }
 
     @Test(
+        "an error names the file and the key only",
+        arguments: [("queue: {ordr: fair}", "berth.yaml: queue"), ("{}\n---\n{}", "berth.yaml, document 2: found")])
+    func place(text: String, start: String) {
+        let findings = BerthConfiguration.read(text, file: "berth.yaml").findings
+        #expect(findings.first?.description.hasPrefix(start) == true, "\(findings)")
+    }
+
+    @Test(
         "machines get longer than 15 minutes to join if a pool boots slowly",
         arguments: [(300, 900), (1800, 2100)] as [(Int, Int64)])
     func slowBoot(bootSeconds: Int, joinSeconds: Int64) {

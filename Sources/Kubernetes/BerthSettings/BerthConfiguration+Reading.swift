@@ -35,7 +35,15 @@ extension BerthConfiguration {
             }
             configuration = object.read(Self.self, into: &findings, takingText: true) ?? configuration
         }
-        return (configuration, findings)
+        return (configuration, findings.map(Self.withoutTitle))
+    }
+
+    /// The file holds one object, which needs no name. So the file and the key say where a mistake is.
+    private static func withoutTitle(_ finding: Finding) -> Finding {
+        guard finding.object?.hasPrefix(Self.kind + " ") == true else { return finding }
+        return Finding(
+            finding.severity, origin: finding.origin, field: finding.field, found: finding.found,
+            expected: finding.expected)
     }
 
     public static func read(_ text: String, file: String) -> (configuration: Self, findings: [Finding]) {
