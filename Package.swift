@@ -156,8 +156,8 @@ let package = Package(
         module(
             "CommandIO", on: .app,
             imports: [
-                "BerthSettings", "CZlib", "HTTPTransport", "KubernetesAPI", "PlanReport", "Primitives",
-                "PrometheusClient",
+                "BerthSettings", "CZlib", "HTTPTransport", "KubernetesAPI", "KubernetesClient", "PlanReport",
+                "Primitives", "PrometheusClient",
             ]),
         module("ClusterHistory", on: .app, imports: ["CommandIO", "ControlLoop", "SchedulingModel"]),
         module(

@@ -26,12 +26,7 @@ package struct CleanupRun: Sendable {
     }
 
     package func respond(kubeconfig: String?, context: String?) async -> CommandResponse {
-        do throws(KubernetesError) {
-            return try await self.respond(
-                from: try ClusterAccess.find(kubeconfig: kubeconfig, context: context).client())
-        } catch {
-            return .failed(.unavailable, ["error: the cluster cannot be read: \(error)"])
-        }
+        await .fromCluster(kubeconfig: kubeconfig, context: context, self.respond(from:))
     }
 
     /// Changes nothing unless everything could be read. A failed change does not stop the others.

@@ -19,12 +19,7 @@ package struct SnapshotRun {
     }
 
     package func respond(kubeconfig: String?, context: String?) async -> CommandResponse {
-        do throws(KubernetesError) {
-            return try await self.respond(
-                from: try ClusterAccess.find(kubeconfig: kubeconfig, context: context).client())
-        } catch {
-            return .failed(.unavailable, ["error: the cluster cannot be read: \(error)"])
-        }
+        await .fromCluster(kubeconfig: kubeconfig, context: context, self.respond(from:))
     }
 
     func respond(from client: KubernetesClient) async throws(KubernetesError) -> CommandResponse {
