@@ -15,6 +15,8 @@ private struct SetUp: Sendable {
     var configuration = "prometheus: {url: 'http://prometheus.test'}"
     var arguments = ""
     var readyCount = 2
+    /// Further fields in the spec of the controller's unbound PersistentVolumeClaim; nil if it has no claim.
+    var claim: String?
     /// Replaces text in `rbac.yaml`.
     var editOfRights = ("", "")
     var renewsLease = true
@@ -88,10 +90,17 @@ private struct SetUp: Sendable {
         if !self.editOfRights.0.isEmpty { rights = rights.replacing(self.editOfRights.0, with: self.editOfRights.1) }
         for object in rights.split(separator: "\n---\n") { try await self.create(String(object)) }
         try await self.create("v1/ConfigMap", "berth", in: home, #"data: {berth.yaml: "\#(self.configuration)"}"#)
+        if let claim {
+            try await self.create(
+                "v1/PersistentVolumeClaim", "berth-history", in: home,
+                "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, \(claim)}")
+        }
+        let volume = self.claim == nil ? "" : "{name: h, persistentVolumeClaim: {claimName: berth-history}}"
         try await self.create(
             "apps/v1/Deployment", "berth", in: home,
             """
             spec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {
+              volumes: [\(volume)],
               serviceAccountName: berth, containers: [{name: c, image: i, args: [controller, \(self.arguments)]}]}}}
             """)
         try await self.admin.patch(
@@ -238,6 +247,12 @@ struct CheckRunTests {
             $0.configuration = "queue: {ordr: fair}"
         },
         Case("no ready replica", "controller NotReady", "describe pods") { $0.readyCount = 0 },
+        Case("no storage class", "controller NotReady", "berth-history is not bound, and has no storage class") {
+            ($0.readyCount, $0.claim) = (0, "")
+        },
+        Case("a claim that is not bound", "controller NotReady", "describe pvc berth-history") {
+            ($0.readyCount, $0.claim) = (0, "storageClassName: slow")
+        },
         Case("a user who may not review rights", "rights NotChecked", "subjectaccessreviews") {
             $0.ownRules = Self.leastRules.replacing("subjectaccessreviews, ", with: "")
         },

@@ -67,7 +67,7 @@ package struct CheckRun {
             }
         }
         return [
-            CheckResult(name: "controller", outcome: installation.outcome),
+            CheckResult(name: "controller", outcome: await installation.outcome(client)),
             await result("rights") { () throws(KubernetesError) in try await rights.outcome(client) },
             await result("leader") { () throws(KubernetesError) in
                 try await installation.leaderOutcome(client, waitForRenewal: self.waitForRenewal)

@@ -16,6 +16,8 @@ struct Installation {
     private let findings: [Finding]
     private let arguments: [String]
     private let readyCount: Int
+    /// The PersistentVolumeClaims that the controller mounts.
+    private let claimNames: [String]
 
     var isDryRun: Bool { self.arguments.contains("--dry-run") }
     var servesWebhook: Bool { self.arguments.contains { $0.hasPrefix("--webhook-listen") } }
@@ -44,22 +46,40 @@ struct Installation {
         let controller = pod?["containers"]?.elements.first { $0["args"]?.elements.first == "controller" }
         (self.configurationBytes, self.image) = (bytes ?? [], controller?["image"]?.string)
         self.arguments = controller?["args"]?.elements.compactMap(\.string) ?? []
+        self.claimNames =
+            pod?["volumes"]?.elements.compactMap { $0["persistentVolumeClaim"]?["claimName"]?.string } ?? []
         self.readyCount = Int(clamping: deployment[path: ["status", "readyReplicas"]]?.integer ?? 0)
     }
 
     private var readLog: String { "read kubectl -n \(self.namespace) logs deployment/berth" }
 
     /// Whether the configuration is valid and a replica is ready.
-    var outcome: CheckResult.Outcome {
+    func outcome(_ client: KubernetesClient) async -> CheckResult.Outcome {
         var problems = self.findings.map {
             CheckResult.Problem("InvalidConfiguration", "\($0)", remedy: "correct berth.yaml (chart: configuration)")
         }
-        if self.readyCount == 0 {
-            let remedy = "see kubectl -n \(self.namespace) describe pods, and \(self.readLog)"
-            problems.append(.init("NotReady", "no replica of the controller is ready", remedy: remedy))
-        }
+        if self.readyCount == 0 { problems.append(await self.notReady(client)) }
         let mode = self.isDryRun ? "; a dry run, which places nothing (chart: dryRun)" : ""
         return .init(problems, otherwise: "\(AmountText.count(self.readyCount, "replica")) ready\(mode)")
+    }
+
+    /// Names a claim that is not bound, if the user may list claims.
+    private func notReady(_ client: KubernetesClient) async -> CheckResult.Problem {
+        let text: String = "no replica of the controller is ready"
+        let describe: String = "see kubectl -n \(self.namespace) describe"
+        let path = ResourcePath(apiVersion: "v1", plural: "persistentvolumeclaims", namespace: self.namespace)
+        let claims: [ManifestObject] = self.claimNames.isEmpty ? [] : (try? await client.list(path))?.objects ?? []
+        let unbound: ManifestObject? = claims.first {
+            self.claimNames.contains($0.key.name) && $0.value["status"]?["phase"]?.string != "Bound"
+        }
+        guard let unbound else { return .init("NotReady", text, remedy: "\(describe) pods, and \(self.readLog)") }
+        let cause: String = "\(text); its PersistentVolumeClaim \(unbound.key.name) is not bound"
+        guard unbound.value["spec"]?["storageClassName"]?.string == nil else {
+            return .init("NotReady", cause, remedy: "\(describe) pvc \(unbound.key.name), and describe pods")
+        }
+        return .init(
+            "NotReady", "\(cause), and has no storage class",
+            remedy: "name one (chart: history.storageClass), or make one the cluster's default")
     }
 
     /// Whether a replica renews the lease. Reads it twice, so that the clocks need not agree.
