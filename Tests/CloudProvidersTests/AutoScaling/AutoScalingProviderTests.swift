@@ -82,6 +82,21 @@ struct AutoScalingProviderTests {
         #expect(world.names == ["i-1", "i-2", "i-3"])
     }
 
+    @Test(
+        "a launch that the account's quota ends says so, with or without machines",
+        arguments: [
+            "You have requested more vCPU capacity than your current vCPU limit of 32 allows for the instance bucket",
+            "Could not launch Spot Instances. MaxSpotInstanceCountExceeded - Max spot instance count exceeded.",
+            "Max spot instance count exceeded. Placing Spot instance request failed.",
+            "Your quota allows for 0 more running instance(s). You requested at least 1.",
+        ], [0, 1])
+    func quota(message: String, capacity: Int) async throws {
+        let world = AutoScalingWorld(desired: 2)
+        world.state.withLock { ($0.capacity, $0.failureMessage) = (capacity, message) }
+        let provider = await world.provider()
+        await #expect(throws: NodePoolError(.quota)) { try await self.grow(world, provider, 3, token: "t") }
+    }
+
     @Test("a cancelled activity ends the launch like a failed one")
     func cancelled() async throws {
         let world = AutoScalingWorld(desired: 2)

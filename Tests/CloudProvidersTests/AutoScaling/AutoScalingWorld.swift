@@ -24,6 +24,7 @@ final class AutoScalingWorld: HTTPTransport {
         var hasFailed = false
         /// The status of a scaling activity that failed for lack of capacity.
         var failedStatus = "Failed"
+        var failureMessage: String = "We currently do not have sufficient g6.xlarge capacity"
         /// Machines that Auto Scaling refuses to terminate.
         var protected: Set<String> = []
         var isLaunching = true
@@ -153,7 +154,7 @@ final class AutoScalingWorld: HTTPTransport {
         case "DescribeScalingActivities":
             let failed =
                 "<member><StatusCode>\(state.failedStatus)</StatusCode><StartTime>2099-01-01T00:00:00Z</StartTime>"
-                + "<StatusMessage>We currently do not have sufficient g6.xlarge capacity</StatusMessage></member>"
+                + "<StatusMessage>\(state.failureMessage)</StatusMessage></member>"
             let activities = "<Activities>\(state.hasFailed ? failed : "")</Activities>"
             return (200, "<R><DescribeScalingActivitiesResult>\(activities)</DescribeScalingActivitiesResult></R>")
         case "CreateTags":

@@ -100,7 +100,7 @@ public struct AutoScalingProvider: NodePoolProvider {
             let detail = "\(request.offering): \(instances.count) of \(request.count) machines; \(failure)"
             return try request.outcome(
                 instances.map { $0.launched(resolved, clientToken: request.clientToken) },
-                or: NodePoolError(.noCapacity, detail))
+                or: NodePoolError(Self.meaning(ofFailure: failure), detail))
         }
         guard let launch = group.launch, launch.token == request.clientToken else {
             if !ours.isEmpty { return try outcome(ours) }
@@ -130,6 +130,15 @@ public struct AutoScalingProvider: NodePoolProvider {
         }
         return try outcome(
             try await self.end(launch, new, of: resolved), because: failure ?? "after \(Self.growthPatienceSeconds) s")
+    }
+
+    /// A scaling activity has no error code. Its message has EC2's code as a word, or only EC2's sentence.
+    private static func meaning(ofFailure message: String) -> NodePoolError.Code {
+        let sentences: [String] = ["your current vCPU limit", "Max spot instance count exceeded", "Your quota allows"]
+        let codes: [NodePoolError.Code] = message.split { !$0.isLetter }.map {
+            AWSError.meaning(ofCode: String($0), status: 400)
+        }
+        return codes.contains(.quota) || sentences.contains { message.contains($0) } ? .quota : .noCapacity
     }
 
     private func begin(
