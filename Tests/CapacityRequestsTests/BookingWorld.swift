@@ -164,6 +164,10 @@ struct BookingWorld {
         let cycle = self.loop.published?.cycle
         let output = self.loop.step(events, atMillis: self.now)
         self.heldActions += output.actions
+        for action in output.actions + output.evictionTrials + output.decisionRecords.map(\.action)
+        where self.loop.request(of: action.target.key) != nil {
+            Issue.record("an action was made for a stand-in: \(action)")
+        }
         if let published = self.loop.published, published.cycle != cycle {
             let pools = self.cloud == nil ? [] : [Cloud.pool]
             self.loop.explainRequests(in: published, pools: pools, atMillis: self.now, by: \.reason.rawValue)

@@ -22,6 +22,11 @@ enum Command: Sendable {
     /// Notes that a node is no longer idle.
     case noteUse(NodeName)
 
+    /// Adds a stand-in to the pods that are planned, or changes it.
+    case showStandIn(ObservedPod)
+    case hideStandIn(ObservedPod)
+
+    case reportLapse(LapsedHold)
     case record(NoticeRecord)
     case countInterruption(LaunchClaim)
     case requestCycle
@@ -41,6 +46,9 @@ extension ControlLoop {
             case .list(let pool): self.launches.requestList(of: pool, self.now)
             case .endScaleDown(let node): self.consolidation.endScaleDown(of: node)
             case .noteUse(let node): self.consolidation.noteUse(of: node)
+            case .showStandIn(let pod): if self.see(pod, self.now) { self.outbox.requestCycle() }
+            case .hideStandIn(let pod): if self.forget(pod.state.key, uid: pod.uid) { self.outbox.requestCycle() }
+            case .reportLapse(let hold): self.outbox.record(hold)
             case .record(let record): self.outbox.record(record)
             case .countInterruption(let claim): self.outbox.record(.interrupted, of: claim)
             case .requestCycle: self.outbox.requestCycle()

@@ -142,32 +142,30 @@ public struct ControlLoop: Sendable {
         self.advance(events, atMillis: time)
         // Only `step` returns these.
         _ = (self.outbox.take(\.cleanups), self.outbox.take(\.lapsedHolds))
-        return self.divertingStandIns(self.outbox.take(\.actions))
+        return self.outbox.take(\.actions)
     }
 
     /// Like `apply`, but returns the whole output, so that none of the `take…` methods has to be called.
     package mutating func step(_ events: [Event], atMillis time: Int64) -> Output {
         self.advance(events, atMillis: time)
         var output = self.outbox.takeOutput()
-        output.actions = self.divertingStandIns(output.actions)
         output.statusWrites = self.bookings.takeWrites(atMillis: self.now.millis)
         return output
-    }
-
-    /// Carries out the actions on pods that do not exist, and returns the others.
-    private mutating func divertingStandIns(_ actions: [Action]) -> [Action] {
-        self.divertingLateMembers(self.bookings.divert(actions, among: self.nodes))
     }
 
     private mutating func advance(_ events: [Event], atMillis time: Int64) {
         self.advanceClock(toMillis: time)
         let now = self.lastMillis
         self.observeMarket(now)
-        self.performOnLateMembers(now)
         for event in self.bookings.translate(events, among: self.nodes, atMillis: now.millis) {
-            if let event = self.takingLateMembers(from: event) { self.note(event, now) }
+            let (rest, former) = self.lateMembers.take(from: event)
+            if let former { self.perform([.hideStandIn(former)]) }
+            if let rest { self.note(rest, now) }
         }
-        self.showLateMembers(now)
+        if self.lateMembers.needsReview(now) {
+            let commands: [Command] = self.lateMembers.review(self.view)
+            self.perform(commands)
+        }
         self.reviewHealth(now)
         self.passTime(now)
         self.publishReceivedAnalysis(now)
@@ -184,7 +182,20 @@ public struct ControlLoop: Sendable {
         self.storeHolds(now)
         self.storeMarket(now)
         self.readSpending(now)
+        self.passStandInsToOwners()
         self.scheduleCycle(now)
+    }
+
+    private mutating func passStandInsToOwners() {
+        for decision in self.outbox.takeStandInDecisions() {
+            switch decision.owner {
+            case .bookings: self.bookings.take(decision, among: self.nodes)
+            case .lateMembers:
+                // The view must be gone before the pods change, or each member would copy their tables.
+                let commands: [Command] = self.lateMembers.take(decision, self.view)
+                self.perform(commands)
+            }
+        }
     }
 
     /// The actions to perform now for bought nodes. Call it after every `apply`.

@@ -7,6 +7,7 @@ struct Outbox: Sendable {
     private var output = Output()
     private var podCalls: [ActionID: (action: Action, sinceMillis: Instant)] = [:]
     private var poolCalls: [ActionID: (kind: PoolAction.Kind, sinceMillis: Instant)] = [:]
+    private var standInDecisions: [StandInDecision] = []
     private var wantsCycle = false
     private var lastActionID: UInt64 = 0
     private var generator: SeededGenerator
@@ -56,6 +57,10 @@ struct Outbox: Sendable {
     }
 
     mutating func ask(_ call: RecordCall) { self.output.recordCalls.append(call) }
+
+    mutating func pass(_ kind: StandInDecision.Kind, on pod: ObservedPod, to owner: StandInOwner) {
+        self.standInDecisions.append(StandInDecision(owner: owner, key: pod.state.key, uid: pod.uid, kind: kind))
+    }
 
     private mutating func nextActionID() -> ActionID {
         self.lastActionID += 1
@@ -131,6 +136,8 @@ struct Outbox: Sendable {
     mutating func take<Item>(_ list: WritableKeyPath<Output, [Item]>) -> [Item] {
         exchange(&self.output[keyPath: list], with: [])
     }
+
+    mutating func takeStandInDecisions() -> [StandInDecision] { exchange(&self.standInDecisions, with: []) }
 
     mutating func takeCycleRequest() -> Bool { exchange(&self.wantsCycle, with: false) }
 }

@@ -116,7 +116,7 @@ extension ControlLoop {
             let gang = self.gangs.gang(of: pod.state)
             self.holds.noteRequeue(of: (gang.map(self.stayingMembers) ?? [pod]).map(\.state), in: gang, self.now)
         }
-        self.lateMembers.noteChange(in: pod.state.group)
+        if !pod.isLateMember { self.lateMembers.noteChange(in: pod.state.group) }
         if !pod.state.isTerminating { self.noteStop(of: pod) }
         self.cluster.remove(key)
         self.noteDeparture(of: pod.state)

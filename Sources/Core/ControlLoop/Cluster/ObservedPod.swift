@@ -43,6 +43,7 @@ public struct ObservedPod: Hashable, Sendable {
         var boxedSchedulingGroup: SharedStorage<PodGroupKey>?
         var wasEvicted = false
         var restartsWithGang = false
+        var standInOwner: StandInOwner?
         var terminatesBySeconds: Int64?
         var lostMember: ImpairedGang.Member?
         var boxedVerdict: SharedStorage<SchedulerVerdict>?
@@ -133,6 +134,12 @@ public struct ObservedPod: Hashable, Sendable {
     package var deletionCost: DeletionCost {
         get { self.storage.fields.deletionCost }
         set { self.ownStorage().fields.deletionCost = newValue }
+    }
+
+    /// Nil for a pod that exists. No `Action` is made for any other.
+    var standInOwner: StandInOwner? {
+        get { self.storage.fields.standInOwner }
+        set { self.ownStorage().fields.standInOwner = newValue }
     }
 
     public init(

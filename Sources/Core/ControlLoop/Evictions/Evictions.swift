@@ -305,7 +305,7 @@ struct Evictions: Sendable {
 
     private static func dryRuns(of eviction: Eviction, _ view: ClusterView) -> [PodKey: RetryState] {
         guard view.configuration.triesEvictions else { return [:] }
-        return eviction.filter { view.pods[$0.key]?.state.standIn == nil }.mapValues { _ in RetryState() }
+        return eviction.filter { view.pods[$0.key]?.standInOwner == nil }.mapValues { _ in RetryState() }
     }
 
     private static func steps(

@@ -119,20 +119,23 @@ struct Booking: Sendable {
             && self.places.values.contains { $0.node.labels[Self.hostLabel].map(hosts.contains) ?? false }
     }
 
-    /// Carries out an action of the loop on a stand-in.
-    mutating func perform(_ action: Action, _ node: (NodeName) -> NodeState?) -> ActionResult {
-        let number = action.target.uid.split(separator: "/").last.flatMap { Int($0) }
-        guard let position = number, action.target.uid == self.uid(position) else { return .notFound }
-        switch action.kind {
-        case .bind(_, let assignment), .release(_, let assignment):
-            guard let state = node(assignment.node) else { return .rejected("node \(assignment.node) is gone") }
-            self.places[position] = Place(assignment: assignment, node: state)
-        case .nominate(_, let name): self.nominations[position] = name
-        case .evict, .read:
-            self.loseNodes()
-            self.generation += 1
+    /// Ignores a decision on a stand-in of an earlier generation, which the loop is about to lose.
+    mutating func take(_ decision: StandInDecision, among nodes: [NodeName: NodeState]) {
+        let number: Int? = decision.uid.split(separator: "/").last.flatMap { Int($0) }
+        guard let position = number, decision.uid == self.uid(position) else { return }
+        switch decision.kind {
+        case .keep(let assignment):
+            guard let node = nodes[assignment.node] else { return self.startAgain() }
+            self.places[position] = Place(assignment: assignment, node: node)
+        case .nominate(let name): self.nominations[position] = name
+        case .drop: self.startAgain()
         }
-        return .succeeded
+    }
+
+    /// Replaces all stand-ins, also if none has a node yet. That ends the loop's decisions on them.
+    private mutating func startAgain() {
+        self.loseNodes()
+        self.generation += 1
     }
 
     mutating func expect(_ prospect: Prospect, neverFits: Bool, reason: String, message: String, _ now: Int64) {
@@ -309,7 +312,9 @@ struct Booking: Sendable {
             } else {
                 return nil
             }
-            return ObservedPod(state: state, uid: self.uid(position), version: 0, mechanism: .binding)
+            var pod: ObservedPod = ObservedPod(state: state, uid: self.uid(position), version: 0, mechanism: .binding)
+            pod.standInOwner = .bookings
+            return pod
         }
     }
 

@@ -3,9 +3,9 @@ import SchedulingModel
 /// Answers the ProvisioningRequests of Berth's class.
 ///
 /// It shows each request to the rest of the loop as a gang of *stand-ins*. The loop places them, buys nodes for them and
-/// keeps their nodes, as it does for pods. A binding of a stand-in is a reservation.
+/// keeps their nodes, as it does for pods. The assignment of a stand-in is a reservation.
 ///
-/// The loop calls `translate` before it takes a batch of events, and `divert` with the actions that result.
+/// The loop calls `translate` before it takes a batch of events, and `take` with its decisions on the stand-ins.
 struct Bookings: Sendable {
     private struct Entry: Sendable {
         var booking: Booking
@@ -29,8 +29,6 @@ struct Bookings: Sendable {
     private var entries: [CapacityRequest.Key: Entry] = [:]
     /// The request of each stand-in that the loop has.
     private(set) var requestByStandIn: [PodKey: CapacityRequest.Key] = [:]
-    /// Stand-ins that the loop loses in its next step. That step may still have actions on them.
-    private var withdrawn: Set<PodKey> = []
     private var consumers: [PodKey: Consumer] = [:]
     private var consumersByRequest: [CapacityRequest.Key: Set<PodKey>] = [:]
     private var groupsOfUnknownSize: Set<PodGroupKey> = []
@@ -79,7 +77,7 @@ struct Bookings: Sendable {
 
     private mutating func remove(_ key: CapacityRequest.Key) {
         guard let entry = self.entries.removeValue(forKey: key) else { return }
-        self.withdrawn.formUnion(entry.shown.keys)
+        for pod in entry.shown.keys { self.requestByStandIn[pod] = nil }
         self.queued += entry.shown.sorted { $0.key < $1.key }.map { .podRemoved($0.key, uid: $0.value.uid) }
         self.stale.insert(key)
     }
@@ -134,7 +132,7 @@ struct Bookings: Sendable {
         switch event {
         case .observed(let cluster):
             for key in self.entries.keys { self.entries[key]?.shown = [:] }
-            self.withdrawn.formUnion(self.requestByStandIn.keys)
+            self.requestByStandIn = [:]
             self.stale.formUnion(self.entries.keys)
             for node in cluster.nodes { nodes[node.name] = node }
             self.groupsOfUnknownSize = Set(cluster.groups.filter { !$0.isMinimumDeclared }.map(\.key))
@@ -188,12 +186,11 @@ struct Bookings: Sendable {
         let uids = Set(wanted.map(\.uid))
         for (key, pod) in (entry?.shown ?? [:]).sorted(by: { $0.key < $1.key }) where !uids.contains(pod.uid) {
             self.queued.append(.podRemoved(key, uid: pod.uid))
-            self.withdrawn.insert(key)
+            self.requestByStandIn[key] = nil
             entry?.shown[key] = nil
         }
         for var pod in wanted where entry?.shown.updateValue(pod, forKey: pod.state.key) != pod {
             self.requestByStandIn[pod.state.key] = key
-            self.withdrawn.remove(pod.state.key)
             self.version += 1
             pod.version = self.version
             self.queued.append(.podChanged(pod))
@@ -212,20 +209,13 @@ struct Bookings: Sendable {
         }
     }
 
-    // MARK: Actions
+    // MARK: Plans
 
-    /// Carries out the actions on stand-ins. The loop gets their results with the next `translate`.
-    ///
-    /// - Returns: The actions on pods.
-    mutating func divert(_ actions: [Action], among nodes: [NodeName: NodeState]) -> [Action] {
-        defer { for pod in exchange(&self.withdrawn, with: []) { self.requestByStandIn[pod] = nil } }
-        return actions.filter { action in
-            guard let key = self.requestByStandIn[action.target.key] else { return true }
-            let outcome = self.entries[key]?.booking.perform(action) { nodes[$0] }
-            self.queued.append(.finished(action.id, outcome ?? .notFound))
-            self.stale.insert(key)
-            return false
-        }
+    /// The next `translate` shows the result.
+    mutating func take(_ decision: StandInDecision, among nodes: [NodeName: NodeState]) {
+        guard let key = self.requestByStandIn[decision.key] else { return }
+        self.entries[key]?.booking.take(decision, among: nodes)
+        self.stale.insert(key)
     }
 
     /// Learns from an analysis what becomes of the requests that do not fit now.

@@ -9,18 +9,16 @@ struct LateMembers: Sendable {
     private var pods: [PodKey: ObservedPod] = [:]
     private var keysByGroup: [PodGroupKey: Set<PodKey>] = [:]
     /// Leaf groups whose late members may have to be shown or hidden.
-    fileprivate var staleGroups: Set<PodGroupKey> = []
+    private var staleGroups: Set<PodGroupKey> = []
     /// Until when the capacity of each gang is kept.
-    fileprivate var ends: [PodGroupKey: Instant] = [:]
+    private var ends: [PodGroupKey: Instant] = [:]
     /// The gangs whose members have not come in time.
-    fileprivate var lapsed: Set<PodGroupKey> = []
-    /// The actions on late members, which the loop performs itself at its next step.
-    fileprivate var actions: [Action] = []
+    private var lapsed: Set<PodGroupKey> = []
 
     /// A leader may have to load a model before its workers are created.
-    static let patienceMillis: Int64 = 900_000
+    private static let patienceMillis: Int64 = 900_000
 
-    var deadline: Instant? { self.actions.isEmpty ? self.ends.values.min() : .min }
+    var deadline: Instant? { self.ends.values.min() }
 
     /// Notes that a member of the group has come, gone or changed.
     mutating func noteChange(in group: PodGroupKey?) {
@@ -29,17 +27,91 @@ struct LateMembers: Sendable {
 
     /// - Returns: The late member that had this key.
     @discardableResult
-    fileprivate mutating func replace(_ key: PodKey, by pod: ObservedPod?) -> ObservedPod? {
+    private mutating func replace(_ key: PodKey, by pod: ObservedPod?) -> ObservedPod? {
         let old = exchange(&self.pods[key], with: pod)
         self.keysByGroup.move(key, from: old?.state.group, to: pod?.state.group)
         self.staleGroups.formUnion([old?.state.group, pod?.state.group].compactMap(\.self))
         return old
     }
 
-    fileprivate var keys: [PodKey] { Array(self.pods.keys) }
+    // MARK: The import
 
-    fileprivate func members(of groups: [PodGroup]) -> [ObservedPod] {
-        groups.flatMap { self.keysByGroup[$0.key] ?? [] }.sorted().compactMap { self.pods[$0] }
+    /// Takes the late members out of a full list, in place of all earlier ones.
+    private mutating func take(from cluster: inout ObservedCluster) {
+        for key in Array(self.pods.keys) { self.replace(key, by: nil) }
+        for pod in cluster.pods where pod.isLateMember { self.replace(pod.state.key, by: pod) }
+        cluster.pods.removeAll(where: \.isLateMember)
+    }
+
+    /// Takes the late members out of an event.
+    ///
+    /// - Returns: What is left of the event, and the late member that the event has replaced or removed.
+    mutating func take(from event: Event) -> (rest: Event?, former: ObservedPod?) {
+        switch event {
+        case .observed(var cluster):
+            self.take(from: &cluster)
+            return (.observed(cluster), nil)
+        case .podChanged(let pod) where pod.isLateMember: return (nil, self.replace(pod.state.key, by: pod))
+        case .podChanged(let pod): return (event, self.replace(pod.state.key, by: nil))
+        case .podRemoved(let key, _): return (event, self.replace(key, by: nil))
+        case .topologyChanged, .poolsChanged, .nodeChanged, .nodeRemoved, .podRefused, .groupChanged, .groupRemoved,
+            .budgetsChanged, .claimChanged, .claimRemoved, .noticed, .leadershipGained, .leadershipLost, .finished,
+            .poolFinished, .tick:
+            return (event, nil)
+        }
+    }
+
+    // MARK: Plans
+
+    func needsReview(_ now: Instant) -> Bool { !self.staleGroups.isEmpty || self.deadline ?? .max <= now }
+
+    /// Shows the late members of the gangs whose leader Berth places, and hides the others.
+    mutating func review(_ view: ClusterView) -> [Command] {
+        let due: Set<PodGroupKey> = Set(self.ends.filter { $0.value <= view.now }.keys)
+        let stale: Set<PodGroupKey> = due.union(exchange(&self.staleGroups, with: []).map(view.gangs.gang(of:)))
+        return stale.sorted().flatMap { self.review($0, isDue: due.contains($0), view) }
+    }
+
+    private mutating func review(_ gang: PodGroupKey, isDue: Bool, _ view: ClusterView) -> [Command] {
+        let keys: [PodKey] = view.gangs.groups(of: gang).flatMap { self.keysByGroup[$0.key] ?? [] }
+        let late: [ObservedPod] = keys.sorted().compactMap { self.pods[$0] }
+        let real: [ObservedPod] = late.isEmpty ? [] : view.stayingMembers(of: gang).filter { !$0.isLateMember }
+        let leader: ObservedPod? = real.filter { view.place(of: $0) != nil }.min { $0.state.key < $1.state.key }
+        var commands: [Command] = []
+        if isDue || real.isEmpty { self.ends[gang] = nil }
+        if leader == nil { self.lapsed.remove(gang) }
+        if isDue, let leader {
+            self.lapsed.insert(gang)
+            let hold: LapsedHold = LapsedHold(
+                leader: leader.target, gang: gang, missingCount: late.count, waitedSeconds: Self.patienceMillis / 1000)
+            commands.append(.reportLapse(hold))
+        }
+        let areShown: Bool =
+            !real.isEmpty && !self.lapsed.contains(gang)
+            && real.allSatisfy { $0.mechanism != .scheduler || $0.isPinnedByUs }
+        for pod in late {
+            let known: ObservedPod? = view.pods[pod.state.key]
+            let hides: Bool = known?.isLateMember == true && (isDue || !areShown)
+            if hides { commands.append(.hideStandIn(pod)) }
+            if areShown, hides || known == nil { commands.append(.showStandIn(pod)) }
+        }
+        return commands
+    }
+
+    mutating func take(_ decision: StandInDecision, _ view: ClusterView) -> [Command] {
+        guard var pod = view.pods[decision.key], pod.isLateMember, let gang = view.gangs.gang(of: pod.state) else {
+            return []
+        }
+        switch decision.kind {
+        case .keep(let assignment):
+            pod.state.keep(assignment, as: StandIn(for: .gang(gang), because: .leaderFirst))
+            self.ends[gang] = self.ends[gang] ?? view.now + Self.patienceMillis
+        case .nominate(let node): pod.state.nominatedNode = node
+        case .drop:
+            self.noteChange(in: pod.state.group)
+            return [.hideStandIn(pod)]
+        }
+        return [.showStandIn(pod), .requestCycle]
     }
 }
 
@@ -52,14 +124,13 @@ package struct LapsedHold: Hashable, Sendable {
 }
 
 extension ObservedPod {
-    private static let lateUID = "(not created)"
-
-    /// A member that its controller creates after the leader has a node.
+    /// A member that its controller creates after the leader has a node. It has no UID yet.
     package init(lateMember state: PodState) {
-        self.init(state: state, uid: Self.lateUID, version: 0, mechanism: .binding)
+        self.init(state: state, uid: "", version: 0, mechanism: .binding)
+        self.standInOwner = .lateMembers
     }
 
-    package var isLateMember: Bool { self.version == 0 && self.uid == Self.lateUID }
+    package var isLateMember: Bool { self.standInOwner == .lateMembers }
 
     /// Whether the two versions of a member differ in nothing that matters for its gang's late members.
     func takesSamePart(as other: ObservedPod) -> Bool {
@@ -68,102 +139,5 @@ extension ObservedPod {
                 other.uid, other.mechanism, other.pinnedNode, other.state.node, other.state.group,
                 other.state.isTerminating
             )
-    }
-}
-
-extension ControlLoop {
-    /// Takes the late members out of an event. Nil if nothing is left of it.
-    mutating func takingLateMembers(from event: Event) -> Event? {
-        switch event {
-        case .observed(var cluster):
-            for key in self.lateMembers.keys { self.lateMembers.replace(key, by: nil) }
-            for pod in cluster.pods where pod.isLateMember { self.lateMembers.replace(pod.state.key, by: pod) }
-            cluster.pods.removeAll(where: \.isLateMember)
-            return .observed(cluster)
-        case .podChanged(let pod):
-            self.replaceLateMember(pod.state.key, by: pod.isLateMember ? pod : nil)
-            return pod.isLateMember ? nil : event
-        case .podRemoved(let key, _):
-            self.replaceLateMember(key, by: nil)
-            return event
-        default: return event
-        }
-    }
-
-    private mutating func replaceLateMember(_ key: PodKey, by pod: ObservedPod?) {
-        guard let old = self.lateMembers.replace(key, by: pod) else { return }
-        if self.forget(key, uid: old.uid) { self.outbox.requestCycle() }
-    }
-
-    /// Shows the late members of the gangs whose leader Berth places, and hides the others.
-    mutating func showLateMembers(_ now: Instant) {
-        let due = self.lateMembers.ends.filter { $0.value <= now }.keys
-        let stale = Set(self.lateMembers.staleGroups.map(self.gangs.gang(of:))).union(due)
-        for gang in stale.sorted() { self.showLateMembers(of: gang, isDue: due.contains(gang), now) }
-        self.lateMembers.staleGroups = []
-    }
-
-    private mutating func showLateMembers(of gang: PodGroupKey, isDue: Bool, _ now: Instant) {
-        let late = self.lateMembers.members(of: self.gangs.groups(of: gang))
-        let real = late.isEmpty ? [] : self.stayingMembers(of: gang).filter { !$0.isLateMember }
-        let leader = real.filter { self.place(of: $0) != nil }.min { $0.state.key < $1.state.key }
-        if isDue || real.isEmpty { self.lateMembers.ends[gang] = nil }
-        if leader == nil { self.lateMembers.lapsed.remove(gang) }
-        if isDue, let leader {
-            self.lateMembers.lapsed.insert(gang)
-            self.outbox.record(
-                LapsedHold(
-                    leader: leader.target, gang: gang, missingCount: late.count,
-                    waitedSeconds: LateMembers.patienceMillis / 1000))
-        }
-        let areShown =
-            !real.isEmpty && !self.lateMembers.lapsed.contains(gang)
-            && real.allSatisfy { $0.mechanism != .scheduler || $0.isPinnedByUs }
-        for pod in late {
-            if isDue || !areShown, self.forget(pod.state.key, uid: pod.uid) { self.outbox.requestCycle() }
-            if areShown, self.pods[pod.state.key] == nil, self.see(pod, now) { self.outbox.requestCycle() }
-        }
-    }
-
-    /// Keeps the actions on late members for `performOnLateMembers`, and returns the others.
-    mutating func divertingLateMembers(_ actions: [Action]) -> [Action] {
-        actions.filter { action in
-            guard let pod = self.pods[action.target.key], pod.isLateMember, pod.uid == action.target.uid else {
-                return true
-            }
-            self.lateMembers.actions.append(action)
-            return false
-        }
-    }
-
-    mutating func performOnLateMembers(_ now: Instant) {
-        for action in exchange(&self.lateMembers.actions, with: []) {
-            guard var pod = self.pods[action.target.key], let gang = self.gangs.gang(of: pod.state) else {
-                self.finish(action.id, .notFound, now)
-                continue
-            }
-            self.finish(action.id, .succeeded, now)
-            switch action.kind {
-            case .bind(_, let assignment), .release(_, let assignment):
-                pod.state.keep(assignment, as: StandIn(for: .gang(gang), because: .leaderFirst))
-                self.lateMembers.ends[gang] = self.lateMembers.ends[gang] ?? now + LateMembers.patienceMillis
-                self.see(pod, now)
-            case .nominate(_, let node):
-                pod.state.nominatedNode = node
-                self.see(pod, now)
-            case .evict, .read: self.forget(pod.state.key, uid: pod.uid)
-            }
-            self.outbox.requestCycle()
-        }
-    }
-}
-
-extension PodState {
-    /// Makes the pod a bound stand-in with the assignment's node and devices.
-    mutating func keep(_ assignment: Assignment, as standIn: StandIn) {
-        (self.schedulingPhase, self.nominatedNode) = (.bound(assignment.node), nil)
-        self.holdDevices(of: assignment)
-        self.knownDevices.removeAll(where: \.isAssumed)
-        (self.standIn, self.refusesDisruption) = (standIn, true)
     }
 }

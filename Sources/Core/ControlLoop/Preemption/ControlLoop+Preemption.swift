@@ -77,7 +77,11 @@ extension ControlLoop {
             let wanted = self.holds.nominations[key]
             guard pod.state.nominatedNode != wanted, self.holds.nominations.mayWrite(key, now) else { continue }
             if once.contains(key), self.holds.nominations.wasShown(key) { continue }
-            self.holds.nominations.beginWrite(of: key, self.outbox.ask(.nominate(pod.target, wanted), now))
+            if let owner = pod.standInOwner {
+                self.outbox.pass(.nominate(wanted), on: pod, to: owner)
+            } else {
+                self.holds.nominations.beginWrite(of: key, self.outbox.ask(.nominate(pod.target, wanted), now))
+            }
         }
     }
 
