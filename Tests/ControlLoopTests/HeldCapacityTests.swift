@@ -59,20 +59,28 @@ struct HeldCapacityTests {
     }
 
     @Test("a nomination is repeated until the watch shows it")
-    func nominations() {
-        var nominations = Nominations()
-        let (node, id) = (NodeName("a"), ActionID(rawValue: 1))
-        nominations.nominate([Assignment(pod: Self.pod, node: node)])
-        #expect(nominations.mayWrite(Self.pod, 0))
-        nominations.beginWrite(of: Self.pod, id)
-        #expect(!nominations.mayWrite(Self.pod, 0))
-        #expect(nominations.failures(ofWrite: ActionID(rawValue: 2), of: Self.pod) == nil)
-        nominations.endWrite(of: Self.pod, shown: nil, retryMillis: 1000)
-        #expect(nominations.writeDeadlines == [1000])
-        let areDue = nominations.takeDueWrites(1000)
+    func nominations() throws {
+        var (nominations, outbox, loop) = (Nominations(), Outbox(ControlLoopConfiguration()), ControlLoop())
+        var pod: PodState = .gpu(Self.pod.name, count: 1)
+        _ = loop.apply(.podChanged(ObservedPod(state: pod, uid: "p", version: 1, mechanism: .gate)), atMillis: 0)
+        let places: [Assignment] = [Assignment(pod: Self.pod, node: NodeName("a"))]
+        nominations.replace(by: places, reserved: [], loop.view, &outbox)
+        nominations.replace(by: places, reserved: [], loop.view, &outbox)
+        let first: [Action] = outbox.take(\.actions)
+        try #require(first.count == 1)
+        nominations.finishWrite(ActionID(rawValue: 99), of: pod, &outbox, 0)
+        #expect(nominations.writeDeadlines.isEmpty)
+        var twin: Outbox = outbox
+        let due: Instant = Instant(millis: twin.waitMillis(after: 0))
+        nominations.finishWrite(first[0].id, of: pod, &outbox, 0)
+        #expect(nominations.writeDeadlines == [due])
+        let areDue = nominations.takeDueWrites(due)
         #expect(areDue)
-        nominations.beginWrite(of: Self.pod, id)
-        nominations.endWrite(of: Self.pod, shown: node, retryMillis: 2000)
+        nominations.replace(by: places, reserved: [], loop.view(at: due), &outbox)
+        let second: [Action] = outbox.take(\.actions)
+        try #require(second.count == 1)
+        pod.nominatedNode = places[0].node
+        nominations.finishWrite(second[0].id, of: pod, &outbox, due)
         #expect(nominations.writeDeadlines.isEmpty)
     }
 
@@ -81,12 +89,15 @@ struct HeldCapacityTests {
         var (preemptions, configuration) = (Preemptions(), ControlLoopConfiguration())
         configuration.preemptionMillis = 10
         configuration.preemptionLimit = 3
-        preemptions.pause([Self.pod], configuration, 0)
+        let preemption: Preemption = Preemption(
+            group: nil, reservations: [Assignment(pod: Self.pod, node: NodeName("a"))],
+            disruptions: [Disruption(kind: .pod, pods: [PodKey(namespace: "ml", name: "victim")], priority: 0)])
+        _ = preemptions.begin([preemption], isBlind: false, configuration, 0)
         #expect(preemptions.pauseEnds == [10])
-        preemptions.pause([Self.pod], configuration, 10)
+        _ = preemptions.begin([preemption], isBlind: false, configuration, 10)
         #expect(preemptions.pauseEnds == [30])
         #expect(preemptions.isPaused(Self.pod, 29) && !preemptions.isPaused(Self.pod, 30))
-        preemptions.pause([Self.pod], configuration, 30)
+        _ = preemptions.begin([preemption], isBlind: false, configuration, 30)
         #expect(preemptions.hasGivenUp(Self.pod))
         #expect(preemptions.pauseEnds.isEmpty)
     }

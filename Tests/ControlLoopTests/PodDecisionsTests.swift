@@ -66,14 +66,14 @@ struct PodDecisionsTests {
     @Test("a replica that steps down keeps a release without a reply that waits for its repetition in a batch")
     mutating func stepDownInBatch() throws {
         try self.place(answer: .unknown)
-        self.decisions.openBatch([self.pod], of: nil, cycle: 1, 0)
+        self.decisions.openBatches(of: [self.pod], GangDirectory(), cycle: 1, 0)
         self.decisions.stepDown(10)
         #expect(self.decisions.assignment(of: self.key) != nil)
     }
 
     @Test("a replica that steps down keeps a release as a fact, and drops a nomination", arguments: [false, true])
     mutating func stepDown(isOnlyNominated: Bool) throws {
-        if isOnlyNominated { self.decisions.openBatch([self.pod], of: nil, cycle: 1, 0) }
+        if isOnlyNominated { self.decisions.openBatches(of: [self.pod], GangDirectory(), cycle: 1, 0) }
         try self.place(answer: .succeeded)
         self.decisions.stepDown(10)
         #expect((self.decisions[self.key] == nil) == isOnlyNominated)

@@ -69,6 +69,23 @@ extension ControlLoop {
         self.preempt(plan, delayed: delayed, now)
     }
 
+    /// Carries out the plan's preemptions: writes changed nominations, also those of its reservations, and evicts
+    /// victims that are not already terminating or being evicted.
+    ///
+    /// - Parameter delayed: Assignments that are not carried out yet, and whose nodes are kept.
+    private mutating func preempt(_ plan: Plan, delayed: [Assignment], _ now: Instant) {
+        guard self.configuration.writesNominations else { return }
+        let own: [Preemption] = plan.preemptions.filter(self.isCarriedOutByBerth)
+        let (bindings, reserved) = self.admitBorrowers(
+            on: plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.places))
+        for (pod, node) in bindings {
+            self.decisions.place(pod, by: Assignment(pod: pod.state.key, node: node), &self.outbox, now)
+        }
+        let places: [Assignment] = own.flatMap(\.reservations) + reserved + delayed + self.plannedForOthers(plan)
+        self.holds.nominations.replace(by: places, reserved: reserved, self.view, &self.outbox)
+        self.evict(self.preemptions.begin(own, isBlind: self.isBlind, self.configuration, now))
+    }
+
     /// Audit records of the actions that this cycle has requested.
     ///
     /// - Parameter digest: That of the snapshot on which the actions rest; nil for the cycle's own.

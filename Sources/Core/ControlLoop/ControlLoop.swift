@@ -46,12 +46,7 @@ public struct ControlLoop: Sendable {
     var lateMembers = LateMembers()
     var extenderBookings = ExtenderBookings()
     var bookings: Bookings
-    /// Pending pods that could reserve nodes, but for which nodes are being bought, and when an analysis last said so.
-    var awaitingNewNodes: [PodKey: Instant] = [:]
-    /// When these pods last stopped waiting because no node was on its way.
-    var lastNewNodeGraceEnd = Instant.min
-    /// When the first of them stops waiting although no event may come.
-    var newNodeGraceDeadline: Instant?
+    var newNodeWaits: NewNodeWaits = NewNodeWaits()
     var launches: NodeLaunches
     var deadNodes: DeadNodes = DeadNodes()
     var marketStore = RecordStore<MarketMemory>()
@@ -283,6 +278,22 @@ public struct ControlLoop: Sendable {
             deadlines += self.decisions.byPod.values.map(\.mayArriveUntil)
         }
         return deadlines.filter { $0 > time && $0 < .max }
+    }
+
+    /// When a workload has waited too long, a pod may first be preempted, or a gang stops waiting for moves or a domain.
+    private var queueDeadlines: [Instant] {
+        let ends = [
+            self.placer.nextOverdueSeconds, self.published?.plan.reviewSeconds, self.topologyWaits.nextEndSeconds,
+        ]
+        return ends.compactMap { seconds in
+            seconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
+        } + self.moves.deadlines + [self.newNodeWaits.deadline].compactMap(\.self)
+    }
+
+    /// When preemptors may choose victims again, and when the next terminating pod reaches `leavingMillis`.
+    private func preemptionDeadlines(after time: Instant) -> [Instant] {
+        self.preemptions.pauseEnds
+            + self.cluster.terminations.reaching(self.configuration.leavingMillis, after: time).prefix(1).map(\.time)
     }
 
     /// Schedules a requested cycle. Events that arrive until then share that cycle.

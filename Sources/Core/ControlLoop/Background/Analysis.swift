@@ -65,7 +65,8 @@ extension ControlLoop {
             survey = self.surveyCapacity(outcome.plan, snapshot, isNews: isNews, now)
         }
         var analysis = Analysis(
-            time: now, snapshot: snapshot, outcome: outcome, survey: survey, unbound: self.unboundPods)
+            time: now, snapshot: snapshot, outcome: outcome, survey: survey,
+            unbound: self.unboundPods(booked: self.kept.decided.bookings))
         analysis.impairedGangs = self.impairedGangs.find(on: self.health.unhealthyNodes, outcome.plan, self.view)
         analysis.anchors = self.view.anchors
         (analysis.spares, analysis.probation, analysis.idleHolders) = (
@@ -77,15 +78,22 @@ extension ControlLoop {
     /// Carries out what still holds of the analysis, and publishes it.
     mutating func publish(_ analysis: Analysis, _ now: Instant) {
         let capacity = analysis.survey.map { self.act(on: $0, now) } ?? CapacityDecision()
-        self.noteNewNodes(capacity, now)
+        let resuming: Set<PodGroupKey> = Set(self.partialGangs.holds.keys).union(self.kept.decided.restartedGangs.keys)
+        for pod in self.newNodeWaits.note(capacity, resuming: resuming, self.view) {
+            self.kept.noteChange(of: pod)
+            self.outbox.requestCycle()
+        }
         self.spreadWaits.note(capacity.tokens, self.view)
         for pod in self.spotAvoidance.excuse(capacity.purchases?.unserved ?? []) {
             self.kept.noteChange(of: pod)
             self.outbox.requestCycle()
         }
+        let plan: Plan = self.view.correctingReasons(
+            analysis.outcome.plan, pauses: self.startTimeouts.pauses(at: now),
+            restarted: self.kept.decided.restartedGangs, partialGangs: self.partialGangs)
         self.published = PublishedPlan(
             cycle: self.cycleCount, atMillis: analysis.time.millis, snapshot: analysis.snapshot,
-            plan: self.addingStuckPods(self.correctingReasons(analysis.outcome.plan), analysis.snapshot),
+            plan: self.recovery.addingStuckPods(plan, analysis.snapshot, self.view),
             verdict: analysis.outcome.verdict,
             purchases: capacity.purchases, newNodes: capacity.newNodes, keptNodes: capacity.keptNodes,
             startingNodes: capacity.startingNodes, unbound: analysis.unbound, purchaseViolations: capacity.violations,

@@ -56,7 +56,8 @@ extension ControlLoop {
         if known?.uid != pod.uid, !pod.isLateMember { self.predecessors.noteNew(pod.state, now) }
         if known?.uid != pod.uid, pod.state.runTime.queuedSeconds != nil { self.holds.noteReturn(of: pod.state) }
         if known == nil { self.impairedGangs.recallLoss(from: pod, now) }
-        self.noteIfRival(pod, known: known?.uid == pod.uid ? known : nil, now)
+        let earlier = known?.uid == pod.uid ? known : nil
+        self.directReleases.podChanged(pod, known: earlier, isFirstList: self.cycleCount == 0, among: self.nodes, now)
         self.cluster.take(pod, now)
         if !pod.isLateMember, known.map(pod.takesSamePart) != true {
             self.lateMembers.noteChange(in: pod.state.group ?? known?.state.group)
@@ -72,16 +73,13 @@ extension ControlLoop {
         self.health.podChanged(pod.state, now)
         self.consolidation.podChanged(pod, known: known)
         if known?.uid != pod.uid, pod.state.node == nil, let key = pod.state.group {
-            let group = self.groups[key]
-            if group?.isMinimumDeclared != true { self.gathering.noteMember(of: key, now) }
-            if group?.desiredMembers != group?.minMember { self.gathering.noteGrowth() }
+            self.gathering.noteMember(of: key, self.groups[key], now)
         }
         // A placement ends here: it has taken effect or is obsolete. An eviction ends only when the pod is gone.
         let isSettled = pod.state.node != nil || pod.pinnedNode != nil || pod.state.isTerminating
         if isSettled, self.decisions.assignment(of: key) != nil { self.decisions.end(on: key) }
         self.holds.nominations.noteShown(pod.state.nominatedNode, of: key)
         let hasCapacity = pod.schedulerVerdict != nil && self.hasFreeCapacity(forPinned: pod)
-        let earlier = known?.uid == pod.uid ? known : nil
         // The first list does not show which of its pinned pods had a gate before.
         let isCopy = earlier == nil && self.cycleCount > 0
         self.recovery.podChanged(pod, known: earlier, isCopy: isCopy, hasCapacity: hasCapacity, now)
@@ -162,5 +160,13 @@ extension ControlLoop {
         self.consolidation.nodeRemoved(name)
         self.taintWrites.nodeRemoved(name)
         self.perform(self.interruptions.nodeRemoved(name, self.view))
+    }
+
+    /// Stores new PodDisruptionBudgets. Gangs below their minimum that a budget protected from eviction are checked
+    /// again.
+    mutating func take(_ budgets: [DisruptionBudget], _ now: Instant) {
+        guard self.budgets != budgets else { return }
+        self.cluster.take(budgets)
+        self.recovery.budgetsChanged(now)
     }
 }

@@ -9,34 +9,27 @@ struct GatheringGroups: Sendable {
 
     init(patienceMillis: Int64) { self.patienceMillis = patienceMillis }
 
-    mutating func noteMember(of group: PodGroupKey, _ now: Instant) {
-        self.completeMillis[group] = now + self.patienceMillis
+    /// Notes a new pod without a node.
+    ///
+    /// - Parameter group: Nil if the group with this key is not known yet.
+    mutating func noteMember(of key: PodGroupKey, _ group: PodGroup?, _ now: Instant) {
+        if group?.isMinimumDeclared != true { self.completeMillis[key] = now + self.patienceMillis }
+        if group?.desiredMembers != group?.minMember { self.hasGrown = true }
     }
 
-    /// Notes a new member of a group that can start without it.
-    mutating func noteGrowth() { self.hasGrown = true }
-
-    /// Whether `noteGrowth` was called since the last call.
+    /// Whether a group has got a member since the last call, and can start without it.
     mutating func takeGrowth() -> Bool { exchange(&self.hasGrown, with: false) }
 
     mutating func forgetAll() { self.completeMillis = [:] }
 
-    /// The groups that got a member recently.
-    mutating func open(among groups: [PodGroupKey: PodGroup], _ now: Instant) -> Set<PodGroupKey> {
-        self.completeMillis = self.completeMillis.filter { now < $0.value }
-        return Set(self.completeMillis.keys.filter { groups[$0]?.isMinimumDeclared == false })
+    /// The groups that may still get members: a member was created recently, and no member has a node yet.
+    mutating func review(_ view: ClusterView) -> Set<PodGroupKey> {
+        self.completeMillis = self.completeMillis.filter { view.now < $0.value }
+        let open: [PodGroupKey] = self.completeMillis.keys.filter { view.groups[$0]?.isMinimumDeclared == false }
+        return Set(open.filter { view.cluster.members(of: $0).allSatisfy { view.place(of: $0) == nil } })
     }
 
     func deadlines(among groups: [PodGroupKey: PodGroup]) -> [Instant] {
         self.completeMillis.filter { groups[$0.key]?.isMinimumDeclared == false }.map(\.value)
-    }
-}
-
-extension ControlLoop {
-    /// Leaf groups without a declared minimum that may still get members: a member was created recently, and no member
-    /// has a node yet.
-    mutating func gatheringGroups(_ now: Instant) -> Set<PodGroupKey> {
-        let open = self.gathering.open(among: self.groups, now)
-        return open.filter { self.cluster.members(of: $0).allSatisfy { self.place(of: $0) == nil } }
     }
 }

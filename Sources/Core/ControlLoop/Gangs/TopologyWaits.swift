@@ -11,16 +11,21 @@ struct TopologyWaits: Sendable {
 
     var nextEndSeconds: Int64? { self.endSeconds.values.min() }
 
-    /// - Parameter touched: The groups that have changed, or of which a member has.
-    /// - Returns: The gangs whose wait has begun, moved or ended.
-    fileprivate mutating func review(
-        _ touched: [PodGroupKey], restarted: [PodGroupKey: Int64], in cluster: ObservedState, atSeconds now: Int64
+    /// Call it before the snapshot is updated. It looks only at the groups that have changed, or of which a member has.
+    ///
+    /// - Returns: The groups of the gangs whose wait has begun, moved or ended.
+    mutating func review(
+        since kept: KeptSnapshot, restarted: [PodGroupKey: Int64], in cluster: ObservedState, atSeconds now: Int64
     ) -> [PodGroupKey] {
+        var touched: [PodGroupKey] = Array(kept.changedGroups)
+        if kept.isDiscarded { touched += cluster.groups.keys }
+        touched += kept.changedPods.compactMap { cluster.pods[$0]?.state.group }
         let due = self.endSeconds.filter { $0.value <= now }.keys
-        return Set(touched.map(cluster.gangs.gang(of:)) + due).filter { gang in
+        let changed: Set<PodGroupKey> = Set(touched.map(cluster.gangs.gang(of:)) + due).filter { gang in
             let end = restarted[gang] == nil ? Self.endSeconds(of: gang, in: cluster, atSeconds: now) : nil
             return exchange(&self.endSeconds[gang], with: end) != end
         }
+        return changed.flatMap(cluster.gangs.groups(of:)).map(\.key)
     }
 
     private static func endSeconds(of gang: PodGroupKey, in cluster: ObservedState, atSeconds now: Int64) -> Int64? {
@@ -44,19 +49,5 @@ struct TopologyWaits: Sendable {
         group.topologyWaitEndSeconds = end
         if let first = group.topology.firstIndex(where: { !$0.isRequired }) { group.topology[first].isRequired = true }
         return group
-    }
-}
-
-extension ControlLoop {
-    /// Call it before the snapshot is updated.
-    mutating func reviewTopologyWaits(_ now: Instant) {
-        let (cluster, seconds) = (self.cluster, self.configuration.wallTime(at: now).seconds)
-        var touched = Array(self.kept.changedGroups)
-        if self.kept.isDiscarded { touched += cluster.groups.keys }
-        touched += self.kept.changedPods.compactMap { cluster.pods[$0]?.state.group }
-        let restarted = self.holds.restartedGangs
-        for gang in self.topologyWaits.review(touched, restarted: restarted, in: cluster, atSeconds: seconds) {
-            for group in cluster.gangs.groups(of: gang) { self.kept.noteChange(of: group.key) }
-        }
     }
 }

@@ -22,17 +22,19 @@ enum Borrowers {
 
 /// kube-scheduler binds no pod to capacity that is nominated, not even one that Berth has released to borrow it. Lifting
 /// the nomination would let in every other pod too, so Berth binds such a pod itself.
-extension ControlLoop {
-    /// Binds the released pods that the nominations of these places keep from their nodes.
+extension PodLocations {
+    /// Finds the released pods that the nominations of these places keep from their nodes.
     ///
-    /// - Returns: The places to nominate. A node is left out while a pod that only kube-scheduler can bind is on its way
-    ///   there. The pod's own nomination keeps its part of the node meanwhile.
-    mutating func admitBorrowers(on places: [Assignment], _ now: Instant) -> [Assignment] {
-        guard !places.isEmpty else { return [] }
+    /// - Returns: The pods to bind, and the places to nominate. A node is left out while a pod that only
+    ///   kube-scheduler can bind is on its way there.
+    ///   The pod's own nomination keeps its part of the node meanwhile.
+    func admitBorrowers(on places: [Assignment]) -> (bindings: [(ObservedPod, NodeName)], places: [Assignment]) {
+        guard !places.isEmpty else { return ([], []) }
         let arriving = Set(places.map(\.node)).flatMap(self.pods(on:))
             .filter { $0.state.node == nil && ($0.mechanism == .gate || $0.isPinnedByUs) }
-        guard !arriving.isEmpty else { return places }
+        guard !arriving.isEmpty else { return ([], places) }
         let placesByNode = Dictionary(grouping: places, by: \.node)
+        var bindings: [(ObservedPod, NodeName)] = []
         var postponed: Set<NodeName> = []
         for pod in arriving.sorted(by: { $0.state.key < $1.state.key }) {
             guard let node = self.place(of: pod), let places = placesByNode[node],
@@ -40,11 +42,11 @@ extension ControlLoop {
             else { continue }
             if pod.needsSchedulerToBind {
                 postponed.insert(node)
-            } else if self.mayBind(released: pod, to: node, now) {
-                self.decisions.place(pod, by: Assignment(pod: pod.state.key, node: node), &self.outbox, now)
+            } else if self.mayBind(released: pod, to: node, self.now) {
+                bindings.append((pod, node))
             }
         }
-        return places.filter { !postponed.contains($0.node) }
+        return (bindings, places.filter { !postponed.contains($0.node) })
     }
 
     private func isKeptAway(_ pod: ObservedPod, from node: NodeName, by nominees: [ObservedPod]) -> Bool {

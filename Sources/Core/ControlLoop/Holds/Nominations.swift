@@ -1,3 +1,4 @@
+import SchedulingCycle
 import SchedulingModel
 
 /// The nodes that are reserved for pods that exist, whatever the cause.
@@ -15,31 +16,63 @@ struct Nominations: Sendable {
 
     mutating func forget(_ pod: PodKey) { (self.nodes[pod], self.writes[pod], self.shown[pod]) = (nil, nil, nil) }
 
-    /// Whether the pod has had its present nomination before.
-    func wasShown(_ pod: PodKey) -> Bool { self.nodes[pod] != nil && self.shown[pod] == self.nodes[pod] }
-
-    mutating func nominate(_ reservations: [Assignment]) {
-        self.nodes = Dictionary(reservations.map { ($0.pod, $0.node) }) { $1 }
-    }
-
-    func mayWrite(_ pod: PodKey, _ now: Instant) -> Bool { self.writes[pod]?.isFree(now) ?? true }
-
-    mutating func beginWrite(of pod: PodKey, _ id: ActionID) { self.writes[pod, default: RetryState()].begin(id) }
-
-    /// How often the write has failed; nil if the action is not the write in progress.
-    func failures(ofWrite id: ActionID, of pod: PodKey) -> Int? {
-        self.writes[pod].flatMap { $0.busy == id ? $0.failures : nil }
-    }
-
-    /// Ends a nomination write. Whether or not it succeeded, the write is repeated at `retryMillis` unless the watch
-    /// has shown the nomination.
+    /// Replaces all nominations, and writes those that the pods do not show.
     ///
-    /// - Parameter shown: The nomination that the watch has shown.
-    mutating func endWrite(of pod: PodKey, shown: NodeName?, retryMillis: Instant) {
-        if shown == self.nodes[pod] {
-            self.writes[pod] = nil
+    /// - Parameter reserved: Those of `places` that are for the queue's reservations.
+    mutating func replace(by places: [Assignment], reserved: [Assignment], _ view: ClusterView, _ outbox: inout Outbox)
+    {
+        // kube-scheduler clears the nomination whenever it tries such a pod. The extender keeps the reservation
+        // without it.
+        let writtenOnce: Set<PodKey> = Set(reserved.map(\.pod).filter { view.pods[$0]?.mechanism == .scheduler })
+        let before: [PodKey: NodeName] = exchange(
+            &self.nodes, with: Dictionary(places.map { ($0.pod, $0.node) }) { $1 })
+        for key in view.cluster.nominees.union(self.nodes.keys).sorted() {
+            guard let pod = view.pods[key], pod.state.node == nil, view.decisions.assignment(of: key) == nil,
+                self.mayChangeNomination(pod, before: before[key], view)
+            else { continue }
+            let wanted: NodeName? = self.nodes[key]
+            guard pod.state.nominatedNode != wanted, self.writes[key]?.isFree(view.now) ?? true else { continue }
+            if writtenOnce.contains(key), wanted != nil, self.shown[key] == wanted { continue }
+            if let owner = pod.standInOwner {
+                outbox.pass(.nominate(wanted), on: pod, to: owner)
+            } else {
+                self.writes[key, default: RetryState()].begin(outbox.ask(.nominate(pod.target, wanted), view.now))
+            }
+        }
+    }
+
+    /// Whether Berth may write or remove the pod's nomination (`status.nominatedNodeName`).
+    ///
+    /// - Pods that Berth places: always.
+    /// - Pods pinned to a node: only to remove a nomination that would block capacity in vain, because it is to
+    ///   another node or the pod's scheduler refuses the pod.
+    /// - Gangs placed by a kube-scheduler that asks the extender: if Berth preempts. Without a nomination pods of lower
+    ///   priority would take the capacity.
+    /// - Single pods placed by kube-scheduler: only if `nominations: planned` is configured, and only nominations that
+    ///   Berth wrote.
+    ///
+    /// - Parameter before: The node that Berth had nominated for the pod.
+    private func mayChangeNomination(_ pod: ObservedPod, before: NodeName?, _ view: ClusterView) -> Bool {
+        guard pod.mechanism == .scheduler else { return true }
+        if pod.pinnedNode != nil {
+            let isRefused = view.pinned.holds[pod.state.key]?.isRefused == true && !view.holdsPinnedNode(pod, view.now)
+            return isRefused || pod.state.nominatedNode != pod.pinnedNode
+        }
+        // If Berth does not preempt, the nominations that kube-scheduler wrote stay.
+        if pod.state.group != nil { return view.configuration.planner.preempts && pod.asksExtender }
+        return view.configuration.nominatesPlannedPods
+            && (self[pod.state.key] != nil
+                || before != nil && before == pod.state.nominatedNode)
+    }
+
+    /// Ends a write. Whether or not it succeeded, it is repeated unless the watch shows the nomination soon.
+    mutating func finishWrite(_ id: ActionID, of pod: PodState, _ outbox: inout Outbox, _ now: Instant) {
+        guard let write = self.writes[pod.key], write.busy == id else { return }
+        let retry: Instant = now + outbox.waitMillis(after: write.failures)
+        if pod.nominatedNode == self.nodes[pod.key] {
+            self.writes[pod.key] = nil
         } else {
-            self.writes[pod]?.fail(retryAtMillis: retryMillis)
+            self.writes[pod.key]?.fail(retryAtMillis: retry)
         }
     }
 

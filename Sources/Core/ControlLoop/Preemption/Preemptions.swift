@@ -1,6 +1,12 @@
+import SchedulingCycle
 import SchedulingModel
 
 /// The preemptors that must wait before they choose more victims.
+///
+/// A victim is evicted once and holds its capacity until it is gone. A nomination reserves that capacity for the
+/// preemptor. Berth keeps the nomination in memory from the moment of the decision, and also writes it to
+/// `status.nominatedNodeName`, where a restarted process finds it. A later plan places the preemptor as soon as it
+/// fits.
 struct Preemptions: Sendable {
     /// The time for which a preemptor must not choose more victims. The pause is limited, because another pod may have
     /// taken the freed capacity.
@@ -16,8 +22,22 @@ struct Preemptions: Sendable {
 
     mutating func forget(_ pod: PodKey) { self.pauses[pod] = nil }
 
-    /// Notes that victims are evicted for these preemptors, and pauses further preemption for each preemptor.
-    mutating func pause(_ pods: [PodKey], _ configuration: ControlLoopConfiguration, _ now: Instant) {
+    /// The evictions of the victims. Each preemptor then pauses, unless a blind leader evicts nothing.
+    mutating func begin(
+        _ preemptions: [Preemption], isBlind: Bool, _ configuration: ControlLoopConfiguration, _ now: Instant
+    ) -> [Eviction] {
+        preemptions.compactMap { preemption in
+            guard let first = preemption.reservations.first?.pod, let disruption = preemption.disruptions.first else {
+                return nil
+            }
+            if !isBlind { self.pause(preemption.reservations.map(\.pod), configuration, now) }
+            let reason: EvictionReason =
+                disruption.isForGuarantee ? .aboveGuarantee(for: first) : .preempted(for: first)
+            return Eviction(preemption.victims.map { ($0, reason) }) { $1 }
+        }
+    }
+
+    private mutating func pause(_ pods: [PodKey], _ configuration: ControlLoopConfiguration, _ now: Instant) {
         for pod in pods {
             let count = self.pauses[pod]?.count ?? 0
             let wait = min(

@@ -13,6 +13,8 @@ struct ClusterView: PodLocations {
     let scaleDowns: ScaleDowns
     let deadNodes: DeadNodes
     let turns: ServiceTurns
+    let pinned: PinnedPods
+    let pausedControllers: Set<ControllerKey>
     var templates: PoolTemplates
     var launches: NodeLaunches
     var interrupted: InterruptedNodes

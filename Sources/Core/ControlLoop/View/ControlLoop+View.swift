@@ -11,8 +11,8 @@ extension ControlLoop: PodLocations {
     func view(at now: Instant) -> ClusterView {
         ClusterView(
             configuration: self.configuration, now: now, cluster: self.cluster, decisions: self.decisions,
-            scaleDowns: self.scaleDowns, deadNodes: self.deadNodes, turns: self.turns, templates: self.templates,
-            launches: self.launches,
+            scaleDowns: self.scaleDowns, deadNodes: self.deadNodes, turns: self.turns, pinned: self.pinned,
+            pausedControllers: self.pausedControllers, templates: self.templates, launches: self.launches,
             interrupted: self.interrupted)
     }
 
@@ -20,20 +20,10 @@ extension ControlLoop: PodLocations {
     var interrupted: InterruptedNodes { self.interruptions.nodes }
     var turns: ServiceTurns { self.evictions.turns }
     var pinned: PinnedPods { self.recovery.pinned }
+    var pausedControllers: Set<ControllerKey> { self.health.refusals.pausedControllers }
     var partialGangs: PartialGangs { self.recovery.partialGangs }
 
     func closedNodes() -> Set<NodeName> { self.view.closedNodes() }
-
-    /// Pods that a decision has given a node, and that are not bound yet.
-    var unboundPods: Set<PodKey> {
-        Set(self.pinned.holds.keys).union(self.decisions.byPod.keys.filter { self.decisions.assignment(of: $0) != nil })
-            .union(self.kept.decided.bookings.byPod.keys.filter { self.pods[$0] != nil })
-    }
-
-    /// Adds the stuck pods to the plan's pending pods.
-    func addingStuckPods(_ plan: Plan, _ snapshot: ClusterSnapshot) -> Plan {
-        self.recovery.addingStuckPods(plan, snapshot, self.view)
-    }
 
     /// Whether the pod is terminating or being evicted.
     package func countsAsLeaving(_ pod: ObservedPod) -> Bool { self.isLeaving(pod) }
@@ -61,4 +51,7 @@ extension ControlLoop: PodLocations {
     public func isSettled(_ notice: InterruptionNotice) -> Bool {
         self.isLeader && self.interruptions.isSettled(notice, self.view)
     }
+
+    /// Whether Berth has stopped preempting for this pod, because it has reached `preemptionLimit`.
+    package func hasGivenUpEvicting(for key: PodKey) -> Bool { self.preemptions.hasGivenUp(key) }
 }

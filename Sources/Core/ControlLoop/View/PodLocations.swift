@@ -8,7 +8,12 @@ protocol PodLocations {
     var decisions: PodDecisions { get }
     var deadNodes: DeadNodes { get }
     var turns: ServiceTurns { get }
+    var pinned: PinnedPods { get }
+    /// See `RefusalMemory.pausedControllers`.
+    var pausedControllers: Set<ControllerKey> { get }
     var now: Instant { get }
+
+    func closedNodes() -> Set<NodeName>
 }
 
 extension PodLocations {
@@ -39,6 +44,12 @@ extension PodLocations {
         let placed = self.decisions.placedPods(on: name)
         return self.cluster.pods(on: name)
             + placed.compactMap { self.pods[$0] }.filter { $0.state.node == nil && $0.pinnedNode == nil }
+    }
+
+    /// Pods that a decision or the extender has given a node, and that are not bound yet.
+    func unboundPods(booked bookings: ConfirmedBookings) -> Set<PodKey> {
+        Set(self.pinned.holds.keys).union(self.decisions.byPod.keys.filter { self.decisions.assignment(of: $0) != nil })
+            .union(bookings.byPod.keys.filter { self.pods[$0] != nil })
     }
 
     /// Whether the node is one of `nodesInUse()`.

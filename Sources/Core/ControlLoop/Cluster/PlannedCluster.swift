@@ -1,0 +1,136 @@
+import SchedulingCycle
+import SchedulingModel
+
+/// The cluster as if all decisions in progress had been carried out. It answers for one object at a time, so that
+/// `KeptSnapshot` pays only for the objects that it compares.
+///
+/// Keep it only for one call, like the view in it.
+struct PlannedCluster {
+    let view: ClusterView
+    let decided: DecidedFacts
+    let unsettledGroups: UnsettledGroups
+    let topologyWaits: TopologyWaits
+    let spotAvoidance: SpotAvoidance
+    let predecessors: Predecessors
+    let nominations: Nominations
+    let newNodeWaits: NewNodeWaits
+    let moves: MovesForGangs
+    let preemptions: Preemptions
+
+    /// - Returns: The snapshot, and the groups that its pods name but that do not exist.
+    /// - Complexity: A pass over all objects.
+    func whole() -> (snapshot: ClusterSnapshot, missingGroups: Set<PodGroupKey>) {
+        let pods: [PodState] = self.view.pods.values.compactMap { self.state(of: $0) } + self.decided.standIns.values
+        let missing: Set<PodGroupKey> = Set(pods.lazy.compactMap(\.group)).subtracting(self.view.groups.keys)
+        let groups: [PodGroup] = self.view.groups.values.map { self.state(of: $0) }
+        let snapshot: ClusterSnapshot = ClusterSnapshot(
+            nodes: self.view.nodes.values.map { self.state(of: $0) }, pods: pods,
+            groups: groups + missing.map(PodGroup.init(missing:)), topology: self.view.topology, budgets: self.budgets)
+        return (snapshot, missing)
+    }
+
+    var budgets: [DisruptionBudget] {
+        self.view.budgets.isEmpty || !self.view.decisions.isEvicting ? self.view.budgets : self.view.ledger().budgets
+    }
+
+    func state(of group: PodGroup) -> PodGroup { self.topologyWaits.planned(group, among: self.view.gangs) }
+
+    func state(of node: NodeState) -> NodeState {
+        var node = node
+        if !self.decided.endSecondsByMachine.isEmpty, node.endSeconds == nil, let machine = node.machine {
+            node.endSeconds = self.decided.endSecondsByMachine[machine]
+        }
+        if !self.decided.spotMachines.isEmpty, node.machine.map(self.decided.spotMachines.contains) == true {
+            node.isSpot = true
+        }
+        guard self.decided.closedNodes.contains(node.name), !node.taints.contains(.scaleDown) else { return node }
+        node.taints.append(.scaleDown)
+        return node
+    }
+
+    /// The pod's state with its decisions applied; nil for a pod that neither holds capacity nor needs it any longer.
+    func state(of pod: ObservedPod) -> PodState? {
+        guard var state = self.plannedState(pod) else { return nil }
+        if state.node == nil, let booking = self.decided.bookings.byPod[state.key], booking.uid == pod.uid {
+            booking.place(&state)
+        }
+        if state.schedulingPhase == .pending, let group = state.group, self.decided.gatheringGroups.contains(group) {
+            state.schedulingPhase = .awaitingMembers
+        }
+        if state.schedulingPhase == .pending, let group = state.group, self.decided.pausedGroups.contains(group) {
+            state.schedulingPhase = .invalid("its gang waits after a start timeout")
+        }
+        if state.schedulingPhase == .pending, self.decided.delayedPods.contains(state.key) {
+            state.schedulingPhase = .awaitingMembers
+        }
+        if state.node != nil, self.decided.idlePods.contains(state.key) { state.markIdle() }
+        if state.node == nil, !self.decided.restartedGangs.isEmpty,
+            let since = self.view.gangs.gang(of: state).flatMap({ self.decided.restartedGangs[$0] })
+        {
+            (state.queueStanding, state.creationSeconds) = (.resumes, min(since, state.creationSeconds))
+        }
+        if state.node == nil, self.spotAvoidance.pods.contains(state.key) { state.constraints.avoidsSpot = true }
+        self.decided.probation.restrict(&state, in: self.view.groups)
+        state.markRefused(ifAmong: self.decided.pausedControllers)
+        return self.withPreemptionFacts(state, pod)
+    }
+
+    private func plannedState(_ pod: ObservedPod) -> PodState? {
+        var state = pod.state
+        // Berth's own pin would make every released pod a shape of its own, and spoil the estimate of future demand.
+        if pod.isPinnedByUs { state.dropPin() }
+        if self.view.isLeaving(pod) {
+            // The pod still holds its capacity, but must no longer count towards its gang's minimum.
+            state.group = nil
+            if state.node == nil, !state.isTerminating, let pinned = pod.pinnedNode,
+                self.view.holdsPinnedNode(pod, self.view.now)
+            {
+                state.schedulingPhase = .bound(pinned)
+            }
+            state.isTerminating = true
+            return state.node == nil ? nil : state
+        }
+        guard state.node == nil else { return state }
+        if let pinned = pod.pinnedNode {
+            state.schedulingPhase = self.view.phase(of: pod, pinnedTo: pinned, self.view.now)
+        } else if let assignment = self.view.decisions.assignment(of: state.key) {
+            state.schedulingPhase = .bound(assignment.node)
+            state.holdDevices(of: assignment)
+            if let until = assignment.borrowedUntilSeconds { state.runTime.borrowedUntilSeconds = until }
+            state.knownDevices.removeAll(where: \.isAssumed)
+            if !state.claimedDevices.isEmpty { state.claimedDevices = self.view.claimedDevices(of: assignment) }
+        } else if let refusal = self.view.decisions.refusals[state.key], refusal.untilMillis > self.view.now,
+            state.schedulingPhase == .pending
+        {
+            state.markInvalid(refusal.message, cause: .refusedCall)
+        }
+        return state
+    }
+
+    /// The pod's state, with the facts about preemption that only the control loop knows, such as its nominated node.
+    private func withPreemptionFacts(_ state: PodState, _ pod: ObservedPod) -> PodState {
+        var state = state
+        self.predecessors.apply(to: &state)
+        if state.isTerminating { state.isTerminationOverdue = self.view.isTerminationOverdue(state.key, self.view.now) }
+        // A pod is not a victim while its binding is in progress, because the binding may still succeed. Neither is a
+        // pod on which the API server recently rejected an action.
+        if state.node != nil, pod.state.node == nil || self.view.decisions.isLeftAlone(state.key, self.view.now) {
+            state.isProtected = true
+        }
+        if let group = state.group, self.unsettledGroups.contains(group) { state.isProtected = true }
+        guard state.node == nil else { return state }
+        if let node = self.nominations[state.key] { state.nominatedNode = node }
+        if self.newNodeWaits.contains(state.key) { state.queueStanding = .awaitsNewNode }
+        self.moves.apply(to: &state, self.view.now)
+        if self.view.configuration.isPlacedByOthers(pod) || !pod.canUseNominatedNodes { state.mayBorrow = false }
+        if self.preemptions.isPaused(state.key, self.view.now) { state.mayPreempt = false }
+        return state
+    }
+}
+
+extension PodGroup {
+    /// Stands for a group that pods name but that does not exist.
+    init(missing key: PodGroupKey) {
+        self.init(key: key, minMember: 1, problem: "pod group \(key) does not exist")
+    }
+}

@@ -1,0 +1,38 @@
+import SchedulingCycle
+import SchedulingModel
+
+/// The pending pods that could reserve nodes, but for which nodes are being bought. Plans reserve no nodes for them.
+///
+/// A pod's own reservation can decide whether it is given a new node. So that it does not reserve and release nodes in
+/// turns, a pod that lost a new node keeps waiting for `graceMillis` while any node is on its way. If none is, it may
+/// reserve at once, but only once in that time.
+struct NewNodeWaits: Sendable {
+    /// When an analysis last found a new node for each pod.
+    private var pods: [PodKey: Instant] = [:]
+    /// When the pods last stopped waiting because no node was on its way.
+    private var lastGraceEnd: Instant = .min
+    /// When the first pod stops waiting although no event may come.
+    private(set) var deadline: Instant?
+
+    private static let graceMillis: Int64 = 30_000
+
+    func contains(_ pod: PodKey) -> Bool { self.pods[pod] != nil }
+
+    /// - Parameter resuming: The gangs that run in part or were restarted, and so reserve nodes at once.
+    /// - Returns: The pods that have begun or ceased to wait.
+    mutating func note(_ decision: CapacityDecision, resuming: Set<PodGroupKey>, _ view: ClusterView) -> Set<PodKey> {
+        let now: Instant = view.now
+        let rules: QueueRules = QueueRules(view.configuration.planner, atSeconds: view.wallSeconds)
+        let served: Set<PodKey> = Set(decision.newNodes.keys).union(decision.startingNodes.keys)
+        let mayEnd: Bool = served.isEmpty && now >= self.lastGraceEnd + Self.graceMillis
+        if mayEnd, !self.pods.isEmpty { self.lastGraceEnd = now }
+        var pods: [PodKey: Instant] = mayEnd ? [:] : self.pods.filter { now < $0.value + Self.graceMillis }
+        for pod in served { pods[pod] = now }
+        pods = pods.filter { key, _ in
+            guard let pod = view.pods[key]?.state, pod.node == nil else { return false }
+            return rules.mayReserve(pod) || view.gangs.gang(of: pod).map(resuming.contains) == true
+        }
+        self.deadline = served.isEmpty ? pods.values.min().map { $0 + Self.graceMillis } : nil
+        return Set(pods.keys).symmetricDifference(exchange(&self.pods, with: pods).keys)
+    }
+}
