@@ -19,6 +19,10 @@ enum Command: Sendable {
 
     /// Forgets the scale-down of a node that the cloud takes anyway.
     case endScaleDown(NodeName)
+    /// Continues the scale-down that an earlier process began with a taint.
+    case resumeScaleDown(NodeState)
+    /// Notes that a node no longer has the taint of a notice that was lifted.
+    case noteUntainted(NodeName)
     /// Notes that a node is no longer idle.
     case noteUse(NodeName)
 
@@ -45,6 +49,8 @@ extension ControlLoop {
             case .rest(let token, let time): self.launches.rest(token, until: time)
             case .list(let pool): self.launches.requestList(of: pool, self.now)
             case .endScaleDown(let node): self.consolidation.endScaleDown(of: node)
+            case .resumeScaleDown(let node): self.consolidation.resume(node)
+            case .noteUntainted(let node): self.interruptions.untainted(node)
             case .noteUse(let node): self.consolidation.noteUse(of: node)
             case .showStandIn(let pod): if self.see(pod, self.now) { self.outbox.requestCycle() }
             case .hideStandIn(let pod): if self.forget(pod.state.key, uid: pod.uid) { self.outbox.requestCycle() }

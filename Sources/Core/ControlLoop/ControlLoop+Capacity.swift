@@ -10,9 +10,9 @@ extension ControlLoop {
         self.perform(self.interruptions.step(self.view))
         self.stepEvictions(now)
         self.stepLaunches(now)
-        self.stepTaints(now)
+        if self.configuration.taintsNodes { self.perform(self.taintWrites.step(self.view, &self.outbox)) }
         self.checkpointMarks.step(&self.outbox, now)
-        self.settleLaunches()
+        self.launches.settle(in: self.cluster, self.deadNodes)
         if !self.cleanups.isEmpty { self.cleanups.step(self.view, &self.outbox) }
     }
 

@@ -24,11 +24,8 @@ public struct ControlLoop: Sendable {
     var cluster = ObservedState()
     var templates = PoolTemplates()
     var health: HealthTracker
-    var probation = Probation()
-    /// The nodes that the last analysis reserved for waiting work.
-    var reservedNodes: Set<NodeName> = []
+    var precautions: Precautions = Precautions()
     var impairedGangs = ImpairedGangs()
-    var idleHolders = IdleHolders()
     var outbox: Outbox
     var decisions: PodDecisions
     var directReleases = DirectReleases()
@@ -40,16 +37,14 @@ public struct ControlLoop: Sendable {
     var predecessors = Predecessors()
     var spotAvoidance: SpotAvoidance
     var holds = Holds()
-    var holdStore = RecordStore<HoldMemory>()
-    /// Until when a new leader plans nothing, because it does not know the stored holds yet.
-    private(set) var recallEnd = Instant.min
+    var holdRecord: HoldRecord
     var lateMembers = LateMembers()
     var extenderBookings = ExtenderBookings()
     var bookings: Bookings
     var newNodeWaits: NewNodeWaits = NewNodeWaits()
     var launches: NodeLaunches
     var deadNodes: DeadNodes = DeadNodes()
-    var marketStore = RecordStore<MarketMemory>()
+    var marketRecord: MarketRecord = MarketRecord()
     var monthlyLimit: MonthlyLimit
     var taintWrites = TaintWrites()
     var checkpointMarks = CheckpointMarks()
@@ -84,6 +79,7 @@ public struct ControlLoop: Sendable {
         self.placer = Placer(configuration: configuration.planner)
         self.decisions = PodDecisions(configuration)
         self.spotAvoidance = SpotAvoidance(excusing: configuration.podsAllowedOnSpot)
+        self.holdRecord = HoldRecord(configuration)
         self.bookings = Bookings(times: configuration.bookingTimes)
         self.launches = NodeLaunches(configuration)
         self.monthlyLimit = MonthlyLimit(configuration)
@@ -116,8 +112,9 @@ public struct ControlLoop: Sendable {
             deadlines.append(max(due, self.now))
         }
         for case let due? in [
-            self.bookings.nextMillis.map(Instant.init(millis:)), self.lateMembers.deadline, self.marketDeadline,
-            self.monthlyLimit.deadline, self.holdStoreDeadline,
+            self.bookings.nextMillis.map(Instant.init(millis:)), self.lateMembers.deadline,
+            self.marketRecord.deadline(self.role, pools: self.declaredPools), self.monthlyLimit.deadline,
+            self.holdRecord.deadline(self.role),
         ] {
             deadlines.append(max(due, self.now))
         }
@@ -151,7 +148,7 @@ public struct ControlLoop: Sendable {
     private mutating func advance(_ events: [Event], atMillis time: Int64) {
         self.advanceClock(toMillis: time)
         let now = self.lastMillis
-        self.observeMarket(now)
+        if self.hasPools { self.launches.countMarketHours(now) }
         for event in self.bookings.translate(events, among: self.nodes, atMillis: now.millis) {
             let (rest, former) = self.lateMembers.take(from: event)
             if let former { self.perform([.hideStandIn(former)]) }
@@ -170,15 +167,20 @@ public struct ControlLoop: Sendable {
             self.cycleDueMillis = nil
             self.cycleMillis = now
             self.runCycle(now)
-            self.holdStore.noteChange()
+            self.holdRecord.noteChange()
         }
         self.releaseDirectly(now)
         self.stepCapacity(now)
-        self.storeHolds(now)
-        self.storeMarket(now)
-        self.readSpending(now)
+        self.stepRecords(now)
         self.passStandInsToOwners()
         self.scheduleCycle(now)
+    }
+
+    private mutating func stepRecords(_ now: Instant) {
+        self.holdRecord.step(self.holds, self.role, self.configuration, &self.outbox, now)
+        if self.launches.takeMarketNews() { self.marketRecord.noteChange() }
+        self.marketRecord.step(self.launches.market, self.role, pools: self.declaredPools, &self.outbox, now)
+        self.monthlyLimit.step(&self.outbox, now)
     }
 
     private mutating func passStandInsToOwners() {
@@ -209,7 +211,9 @@ public struct ControlLoop: Sendable {
     private mutating func note(_ event: Event, _ now: Instant) {
         if !event.isRoutine { self.analyses.press() }
         switch event {
-        case .observed(let cluster): guard self.replaceAll(by: self.judging(cluster, now), now) else { return }
+        case .observed(let listed):
+            let cluster: ObservedCluster = self.health.judge(listed, known: self.cluster, now)
+            guard self.replaceAll(by: cluster, now) else { return }
         case .topologyChanged(let topology): self.cluster.take(topology)
         case .poolsChanged(let pools): guard self.declare(pools) else { return }
         case .nodeChanged(let node): guard self.see(node, now) else { return }
@@ -271,7 +275,7 @@ public struct ControlLoop: Sendable {
         var deadlines = self.decisions.refusals.values.map(\.untilMillis) + self.gathering.deadlines(among: self.groups)
         deadlines +=
             self.queueDeadlines + self.holds.deadlines + self.spreadWaits.deadlines + self.extenderBookings.deadlines
-        deadlines += self.startTimeouts.deadlines + [self.idleHolders.nextChange].compactMap(\.self)
+        deadlines += self.startTimeouts.deadlines + [self.precautions.idleHolders.nextChange].compactMap(\.self)
         if self.isLeader {
             deadlines += self.preemptionDeadlines(after: time) + self.capacityCycleDeadlines(after: time)
         } else {
@@ -306,24 +310,26 @@ public struct ControlLoop: Sendable {
         // together.
         let waits = !isQuick || self.gathering.takeGrowth()
         if self.cycleDueMillis == nil {
-            self.cycleDueMillis = max(self.recallEnd, now + (waits ? self.configuration.debounceMillis : 0))
+            self.cycleDueMillis = max(self.holdRecord.recallEnd, now + (waits ? self.configuration.debounceMillis : 0))
         }
     }
 
-    mutating func delayPlanning(until time: Instant) {
-        self.recallEnd = time
-        if self.cycleDueMillis != nil { self.cycleDueMillis = time }
+    /// Moves a scheduled cycle to the time at which a new leader stops waiting for the stored holds.
+    mutating func rescheduleCycleAfterRecall() {
+        if self.cycleDueMillis != nil { self.cycleDueMillis = self.holdRecord.recallEnd }
     }
 
     // MARK: Leadership
+
+    var role: ReplicaRole { self.isLeader ? .leader : self.configuration.servesExtender ? .follower : .standby }
 
     private mutating func takeOver(_ now: Instant) {
         guard !self.isLeader else { return }
         self.isLeader = true
         self.analyses.forgetRequest()
         self.health.takeOver()
-        self.takeOverHolds(now)
-        self.marketStore.takeOver()
+        if self.holdRecord.takeOver(now) { self.rescheduleCycleAfterRecall() }
+        self.marketRecord.takeOver()
         self.takeOverCapacity(now)
         self.decisions.takeOver(now)
     }
@@ -337,8 +343,8 @@ public struct ControlLoop: Sendable {
         self.preemptions = Preemptions()
         self.holds.nominations = Nominations()
         self.stepDownCapacity()
-        guard self.followsLeader else { return }
-        self.holdStore.readAgain(now)
-        self.marketStore.readAgain(now)
+        guard self.role == .follower else { return }
+        self.holdRecord.follow(now)
+        self.marketRecord.follow(now)
     }
 }

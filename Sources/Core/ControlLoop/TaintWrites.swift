@@ -8,9 +8,58 @@ struct TaintWrites: Sendable {
 
     func isWriting(on node: NodeName) -> Bool { self.calls[node]?.busy != nil }
 
+    /// Reconciles Berth's node taints with its decisions. A scale-down taint without a known decision was set by an
+    /// earlier process, so that scale-down is resumed.
+    mutating func step(_ view: ClusterView, _ outbox: inout Outbox) -> [Command] {
+        var commands: [Command] = []
+        var leaving: Set<NodeName> = []
+        var joined: Set<NodeName> = []
+        for launch in view.launches.busy {
+            leaving.formUnion(launch.claim.machines(.leaving).compactMap { view.cluster.nodeByMachine[$0] })
+            joined.formUnion(launch.claim.machines(.joined).compactMap { view.cluster.nodeByMachine[$0] })
+        }
+        for name in leaving.union(joined).union(view.scaleDowns.steps.keys).union(view.interrupted.taintedNodes)
+            .sorted()
+        {
+            guard let node = view.nodes[name] else { continue }
+            let isTainted = node.taints.contains { $0.key == Taint.scaleDown.key }
+            switch view.scaleDowns[name] {
+            case .draining: if !isTainted { self.write(.scaleDown, on: name, isPresent: true, &outbox, view.now) }
+            case .emptying: if !isTainted { self.write(.emptying, on: name, isPresent: true, &outbox, view.now) }
+            case .cancelled: if isTainted { self.write(.scaleDown, on: name, isPresent: false, &outbox, view.now) }
+            case nil:
+                if leaving.contains(name) {
+                    if !isTainted { self.write(.scaleDown, on: name, isPresent: true, &outbox, view.now) }
+                } else if isTainted, joined.contains(name) {
+                    commands += [.resumeScaleDown(node), .requestCycle]
+                }
+            }
+            if let notice = view.interrupted.notices[name] {
+                let seconds = view.configuration.wallTime(at: notice.takenMillis).seconds
+                let wanted: Taint =
+                    notice.isForRepair
+                    ? .repair(atSeconds: seconds)
+                    : notice.isForReplacement ? .replacement(atSeconds: seconds) : .interruption(atSeconds: seconds)
+                if !node.taints.contains(wanted) { self.write(wanted, on: name, isPresent: true, &outbox, view.now) }
+            } else if let announcement = view.interrupted.announced.byNode[name] {
+                let wanted = announcement.taint(view.configuration)
+                if !node.taints.contains(wanted) { self.write(wanted, on: name, isPresent: true, &outbox, view.now) }
+            } else if view.interrupted.lifted.contains(name) {
+                if let taint = node.taints.first(where: { $0.key == Taint.interruptionKey }) {
+                    self.write(taint, on: name, isPresent: false, &outbox, view.now)
+                } else {
+                    commands.append(.noteUntainted(name))
+                }
+            }
+        }
+        return commands
+    }
+
     /// Requests that the taint is added or removed. Does nothing while another write to the node is in progress or has
     /// just ended.
-    mutating func write(_ taint: Taint, on node: NodeName, isPresent: Bool, _ outbox: inout Outbox, _ now: Instant) {
+    private mutating func write(
+        _ taint: Taint, on node: NodeName, isPresent: Bool, _ outbox: inout Outbox, _ now: Instant
+    ) {
         guard self.calls[node]?.isFree(now) ?? true else { return }
         self.calls[node, default: RetryState()].begin(outbox.ask(.taint(node, taint, isPresent: isPresent), now))
     }

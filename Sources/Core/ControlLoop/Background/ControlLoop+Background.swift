@@ -5,7 +5,7 @@ import SchedulingModel
 /// thread, and passes the result to `receive`. Results may come late, out of order or never. Only that of the newest
 /// request is used, and the work stays wanted until it has come.
 extension ControlLoop {
-    package var wantsAnalysis: Bool { self.analyses.isWanted && self.now >= self.recallEnd }
+    package var wantsAnalysis: Bool { self.analyses.isWanted && self.now >= self.holdRecord.recallEnd }
 
     /// Whether no pod waits for the wanted analysis. The report, and the search for empty nodes, can wait longer.
     package var isAnalysisRoutine: Bool { !self.analyses.isPressing && self.published?.plan.pending.isEmpty == true }

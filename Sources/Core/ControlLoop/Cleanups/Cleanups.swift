@@ -1,4 +1,4 @@
-package import SchedulingModel
+import SchedulingModel
 
 /// Decides which pods need a `Cleanup`, and repeats it with growing pauses until the watch shows its effect.
 struct Cleanups: Sendable {
@@ -124,22 +124,5 @@ extension ObservedPod {
     /// may have changed the scheduler.
     fileprivate var hasStrayGate: Bool {
         if case .foreignScheduler = self.state.schedulingPhase { self.mechanism == .gate } else { false }
-    }
-}
-
-extension ControlLoop {
-    /// Takes the cluster's other autoscaler, or nil if it has none. The next `apply` uses it.
-    package mutating func use(_ autoscaler: OtherAutoscaler?) {
-        self.cleanups.autoscaler = autoscaler
-        self.outbox.requestCycle()
-        self.requestAnalysis()
-    }
-
-    /// Whether a requested cleanup is still needed. The loop may have placed the pod since.
-    package func needs(_ cleanup: Cleanup) -> Bool { self.cleanups.needs(cleanup, self.view) }
-
-    /// Reports that a cleanup has ended, or was skipped. This may change `nextDeadlineMillis`.
-    package mutating func finish(_ cleanup: Cleanup, atMillis time: Int64) {
-        self.cleanups.finish(cleanup, &self.outbox, max(Instant(millis: time), self.now))
     }
 }

@@ -49,7 +49,7 @@ extension ControlLoop {
         }
         // The leader ends a hold for the pods that it places itself when it decides that.
         if let node = pod.state.node, known?.uid == pod.uid, known?.state.node == nil,
-            self.isLeader ? pod.asksExtender && !pod.isPinnedByUs : self.followsLeader
+            self.isLeader ? pod.asksExtender && !pod.isPinnedByUs : self.role == .follower
         {
             self.holds.notePlacement(of: pod.state, in: self.gangs.gang(of: pod.state), on: node)
         }
@@ -117,7 +117,8 @@ extension ControlLoop {
         if !pod.isLateMember { self.lateMembers.noteChange(in: pod.state.group) }
         if !pod.state.isTerminating { self.noteStop(of: pod) }
         self.cluster.remove(key)
-        self.noteDeparture(of: pod.state)
+        if let node = self.cluster.outdateNUMAReport(after: pod.state) { self.kept.noteChange(of: node) }
+        self.health.podRemoved(pod.state, from: self.cluster, self.now)
         self.kept.noteChange(of: key)
         self.decisions.podRemoved(key)
         self.recovery.podRemoved(key)
@@ -168,5 +169,41 @@ extension ControlLoop {
         guard self.budgets != budgets else { return }
         self.cluster.take(budgets)
         self.recovery.budgetsChanged(now)
+    }
+
+    /// - Returns: Whether the pools have changed.
+    mutating func declare(_ configured: [NodePool]) -> Bool {
+        self.monthlyLimit.configured = configured
+        let pools = self.monthlyLimit.pools
+        guard self.templates.declared != pools else { return false }
+        self.templates.declare(pools)
+        return true
+    }
+
+    /// Every node passes through the `HealthTracker` before the rest of the loop sees it.
+    ///
+    /// - Returns: Whether the node has changed.
+    mutating func see(_ observed: NodeState, _ now: Instant) -> Bool {
+        var node = self.health.judge(observed, known: self.nodes[observed.name], now)
+        node.countNUMAPods(known: self.nodes[observed.name], self.pods(on: observed.name))
+        let isNews = self.cluster.take(node)
+        self.noteNode(node, now)
+        if isNews { self.kept.noteChange(of: node.name) }
+        return isNews
+    }
+
+    /// Updates the nodes whose health has changed with time or with other nodes, and stores the memory of faults.
+    mutating func reviewHealth(_ now: Instant) {
+        guard self.hasSynced else { return }
+        self.judgeAgain(self.health.reviewRefusals(self.nodes, now), now)
+        self.judgeAgain(self.health.takeStale(now), now)
+        self.health.reviewOutage(nodeCount: self.nodes.count, now)
+        if let call = self.health.takeStoreCall(isLeader: self.isLeader, now) { self.outbox.ask(.faults(call)) }
+    }
+
+    private mutating func judgeAgain(_ names: [NodeName], _ now: Instant) {
+        for name in names {
+            if let node = self.nodes[name], self.see(node, now) { self.outbox.requestCycle() }
+        }
     }
 }

@@ -52,10 +52,10 @@ extension ControlLoop {
         self.holds.review(view)
         (facts.standIns, facts.restartedGangs) = (self.holds.standIns(view), self.holds.restartedGangs)
         facts.pods.formUnion(facts.restartedGangs.keys.flatMap(view.stayingMembers).map(\.state.key))
-        facts.probation = self.probation
-        facts.probation.isActive = !self.health.nodesOnProbation.isEmpty
+        facts.probation = self.precautions.probation
+        facts.probation.isActive = self.health.hasProbation
         facts.pausedControllers = self.pausedControllers
-        facts.idlePods = self.idleHolders.pods
+        facts.idlePods = self.precautions.idleHolders.pods
         facts.pausedGroups = Set(self.startTimeouts.pauses(at: now).keys.flatMap(self.gangs.groups(of:)).map(\.key))
         facts.pods.formUnion(facts.pausedGroups.flatMap(self.cluster.members).map(\.state.key))
         return facts

@@ -90,6 +90,17 @@ struct ObservedState: Sendable {
         self.terminations.end(pod)
     }
 
+    /// Notes that the NUMA report of the pod's node still counts the pod, which has gone.
+    ///
+    /// - Returns: The node, if it has changed.
+    mutating func outdateNUMAReport(after pod: PodState) -> NodeName? {
+        guard let name = pod.node, self.nodes[name]?.numa?.hasLostPods == false, !pod.requests.extended.isEmpty else {
+            return nil
+        }
+        self.nodes[name]?.numa?.hasLostPods = true
+        return name
+    }
+
     private mutating func index(_ key: PodKey, from old: ObservedPod?, to new: ObservedPod?) {
         self.podsByNode.move(key, from: old?.state.node ?? old?.pinnedNode, to: new?.state.node ?? new?.pinnedNode)
         self.podsByGroup.move(key, from: old?.state.group, to: new?.state.group)

@@ -51,6 +51,8 @@ struct HealthTracker: Sendable {
     private var policy: HealthPolicy { self.configuration.health }
     private var limit: Int { self.policy.faultLimit(among: self.acceleratorNodes.count) }
 
+    var hasProbation: Bool { !self.nodesOnProbation.isEmpty }
+
     // MARK: Nodes
 
     /// - Parameters:
@@ -87,6 +89,21 @@ struct HealthTracker: Sendable {
         return node
     }
 
+    /// A full list with the health of its nodes completed.
+    mutating func judge(_ cluster: ObservedCluster, known: ObservedState, _ now: Instant) -> ObservedCluster {
+        var cluster = cluster
+        let listed = Set(cluster.nodes.map(\.name))
+        for node in known.nodes.values where !listed.contains(node.name) { self.remove(node, now) }
+        let hasNUMA = cluster.nodes.contains { $0.numa != nil }
+        let podsByNode = hasNUMA ? Dictionary(grouping: cluster.pods, by: { $0.state.node ?? $0.pinnedNode }) : [:]
+        cluster.nodes = cluster.nodes.map { listed in
+            var node = self.judge(listed, known: known.nodes[listed.name], isFirstList: !known.hasSynced, now)
+            node.countNUMAPods(known: known.nodes[listed.name], podsByNode[listed.name] ?? [])
+            return node
+        }
+        return cluster
+    }
+
     mutating func remove(_ node: NodeState, _ now: Instant) {
         self.unhealthyNodes.remove(node.name)
         self.nodesOnProbation.remove(node.name)
@@ -110,7 +127,14 @@ struct HealthTracker: Sendable {
     mutating func podChanged(_ pod: PodState, _ now: Instant) { self.refusals.note(pod, atSeconds: self.seconds(now)) }
 
     /// A pod that did not fit between the others fits on the empty node.
-    mutating func lastDevicePodLeft(_ node: NodeName, _ now: Instant) {
+    ///
+    /// - Parameter cluster: It no longer has the pod.
+    mutating func podRemoved(_ pod: PodState, from cluster: ObservedState, _ now: Instant) {
+        guard let node = pod.node, self.refusals.verdicts[node] != nil, !pod.deviceRequests.isEmpty,
+            // A refused pod is removed too, but it never held a device.
+            pod.runTime.startSeconds != nil,
+            !cluster.pods(on: node).contains(where: { !$0.state.deviceRequests.isEmpty })
+        else { return }
         self.refusals.outdate(on: node, atSeconds: self.seconds(now)) { $0.cause == .alignment }
     }
 

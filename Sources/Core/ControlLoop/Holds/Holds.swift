@@ -73,6 +73,15 @@ struct Holds: Sendable {
             Successor(pod: pod, node: node, end: created + Self.successorMillis))
     }
 
+    /// Keeps these places for the successors of pods that are evicted at `time`.
+    mutating func keep(_ places: [Assignment], forPodsEvictedAt time: Instant, _ view: ClusterView) {
+        let created = view.successorTime(of: places.compactMap { view.pods[$0.pod]?.state }, evictedAt: time)
+        for place in places {
+            guard let pod = view.pods[place.pod]?.state else { continue }
+            self.noteMove(of: pod, in: view.gangs.gang(of: pod), to: place.node, created)
+        }
+    }
+
     /// Ends the hold for the successor of a pod that stays after all.
     mutating func cancelMove(of pod: PodState, in gang: PodGroupKey?) {
         let standIn = Self.moved(pod, gang)

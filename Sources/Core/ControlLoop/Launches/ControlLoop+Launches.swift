@@ -1,20 +1,7 @@
-package import SchedulingModel
+import SchedulingModel
 
 /// Connects `NodeLaunches` to the nodes and pods of the cluster.
 extension ControlLoop {
-    var poolView: PoolView { PoolView(cluster: self.cluster, templates: self.templates, now: self.now) }
-
-    /// Whether this process is the leader and tracks the machine: a launch claim contains the machine, or the provider
-    /// lists it with a launch token that has no claim.
-    package func knows(_ machine: MachineID) -> Bool {
-        self.isLeader
-            && (self.launches.token(of: machine) != nil
-                || self.launches.unclaimed.orphans.values.contains { $0.machines.contains { $0.id == machine } })
-    }
-
-    /// The number of bought nodes that are down, and that are kept because many nodes are.
-    package var nodeCountKeptInOutage: Int { self.deadNodes.areDoubted ? self.deadNodes.since.count : 0 }
-
     /// Updates the phases of the machines from their nodes. Scales down nodes that have been not ready for too long or
     /// did not become usable in time.
     mutating func noteMachines(_ now: Instant) {
@@ -59,19 +46,5 @@ extension ControlLoop {
             self.consolidation.drain(name)
         }
         self.perform(self.consolidation.keep(name))
-    }
-
-    /// Sets aside the launches that need no further step while their nodes stay as they are.
-    mutating func settleLaunches() {
-        self.launches.settle { [cluster, deadNodes] machine in
-            guard let node = cluster.node(of: machine), deadNodes.since[node.name] == nil else { return false }
-            return !node.isDown && !node.taints.contains { $0.key == Taint.scaleDown.key }
-        }
-    }
-
-    /// The machines of a provider's list whose nodes are in use.
-    func machinesInUse(among result: PoolResult) -> Set<MachineID> {
-        guard case .machines(let machines) = result else { return [] }
-        return Set(machines.map(\.id).filter { self.cluster.nodeByMachine[$0].map(self.isInUse) ?? false })
     }
 }

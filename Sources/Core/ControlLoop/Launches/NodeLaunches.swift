@@ -14,7 +14,7 @@ struct NodeLaunches: Sendable {
     var backoff: PoolBackoffs
     var market = MarketMemory()
     /// Whether `market` has changed enough to be stored.
-    var hasMarketNews = false
+    private var hasMarketNews = false
     var unusable = UnusableOfferings()
     var unclaimed = UnclaimedMachines()
     var tombstones = Tombstones()
@@ -146,8 +146,20 @@ struct NodeLaunches: Sendable {
         if self.market != before { self.hasMarketNews = true }
     }
 
+    /// Counts the hours of the machines. Call it before the events of a step change their number.
+    mutating func countMarketHours(_ now: Instant) {
+        let before: Int64 = self.market.seconds / MarketRecord.intervalSeconds
+        self.observeMarket(now)
+        if self.market.seconds / MarketRecord.intervalSeconds > before { self.hasMarketNews = true }
+    }
+
+    /// Whether the market's memory has to be stored again, since the last call.
+    mutating func takeMarketNews() -> Bool {
+        exchange(&self.hasMarketNews, with: false) && !self.market.evidence.isEmpty
+    }
+
     /// Brings the market's memory up to this time.
-    mutating func observeMarket(_ now: Instant) {
+    private mutating func observeMarket(_ now: Instant) {
         let seconds = self.configuration.wallTime(at: now).seconds
         guard seconds > self.market.seconds else { return }
         let spot = self.table.machineCounts.filter { $0.key.offering.key.capacityType == .spot }
@@ -242,7 +254,12 @@ struct NodeLaunches: Sendable {
     // MARK: Next steps
 
     /// Stops stepping the complete launches whose machines all run undisturbed, until they or their nodes change.
-    mutating func settle(where isUndisturbed: (MachineID) -> Bool) { self.table.settle(where: isUndisturbed) }
+    mutating func settle(in cluster: ObservedState, _ deadNodes: DeadNodes) {
+        self.table.settle { machine in
+            guard let node = cluster.node(of: machine), deadNodes.since[node.name] == nil else { return false }
+            return !node.isDown && !node.taints.contains { $0.key == Taint.scaleDown.key }
+        }
+    }
 
     /// Requests the launch's next action, unless an action is in progress or waits for its retry.
     ///

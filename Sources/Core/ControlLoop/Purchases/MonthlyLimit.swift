@@ -40,16 +40,32 @@ struct MonthlyLimit: Sendable {
     /// When the record is read next; nil without a limit, or while a call is in progress.
     var deadline: Instant? { self.isBusy || self.limitMicroUSD == nil ? nil : self.nextRead }
 
-    mutating func beginCall() { self.isBusy = true }
+    /// Requests a read if one is due.
+    mutating func step(_ outbox: inout Outbox, _ now: Instant) {
+        guard let due = self.deadline, due <= now else { return }
+        self.isBusy = true
+        outbox.ask(.spending(.read))
+    }
 
-    mutating func beginWrite() { (self.isBusy, self.isUnstored) = (true, true) }
-
-    mutating func finishCall(_ now: Instant) {
+    /// Takes the result of a call. A read is followed by a write.
+    ///
+    /// - Parameter machines: Only a leader that has read the launch claims knows them, so only it `mayWrite`.
+    mutating func finish(
+        _ result: StoreResult<MonthlySpending?>, holding machines: [HeldMachines], mayWrite: Bool,
+        _ configuration: ControlLoopConfiguration, _ outbox: inout Outbox, _ now: Instant
+    ) {
         (self.isBusy, self.nextRead) = (false, now + (self.intervalMillis ?? 0))
+        let rate: Int64 = machines.reduce(0) { $0.addingSaturated($1.pricePerHourMicroUSD) }
+        self.take(result, perHourMicroUSD: rate, atSeconds: configuration.wallTime(at: now).seconds)
+        guard case .read = result, mayWrite, let record = self.record else { return }
+        (self.isBusy, self.isUnstored) = (true, true)
+        outbox.ask(.spending(.write(record)))
     }
 
     /// Counts on even if the call has failed.
-    mutating func take(_ result: StoreResult<MonthlySpending?>, perHourMicroUSD rate: Int64, atSeconds now: Int64) {
+    private mutating func take(
+        _ result: StoreResult<MonthlySpending?>, perHourMicroUSD rate: Int64, atSeconds now: Int64
+    ) {
         self.record?.advance(toSeconds: now, perHourMicroUSD: rate)
         switch result {
         case .written: self.isUnstored = false

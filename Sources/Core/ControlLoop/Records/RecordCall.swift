@@ -27,16 +27,3 @@ package enum RecordResult: Hashable, Sendable {
     /// A record that makes no sense is read as nil.
     case spending(StoreResult<MonthlySpending?>)
 }
-
-extension ControlLoop {
-    /// Takes the result of one of `Output.recordCalls`, or a record that was read in another way. The next `apply` uses it.
-    package mutating func receive(_ result: RecordResult, atMillis time: Int64) {
-        self.advanceClock(toMillis: time)
-        switch result {
-        case .faults(let result): self.health.finishStoreCall(result, nodes: self.nodes, self.now)
-        case .holds(let result): self.take(holds: result)
-        case .market(let result): self.take(market: result)
-        case .spending(let result): self.take(spending: result)
-        }
-    }
-}

@@ -62,3 +62,12 @@ struct RecordStore<Memory: Hashable & Sendable>: Sendable {
         }
     }
 }
+
+/// What a process does with the stored records.
+enum ReplicaRole: Sendable {
+    /// It writes them.
+    case leader
+    /// It serves the extender beside the leader, so it reads them again and again.
+    case follower
+    case standby
+}

@@ -1,7 +1,34 @@
+import SchedulingCycle
 import SchedulingModel
 
 /// The quick half of the decisions about capacity.
 extension ControlLoop {
+    /// Carries out what still holds of the analysis, and publishes it.
+    mutating func publish(_ analysis: Analysis, _ now: Instant) {
+        let capacity: CapacityDecision = analysis.survey.map { self.act(on: $0, now) } ?? CapacityDecision()
+        let restarted: [PodGroupKey: Int64] = self.kept.decided.restartedGangs
+        let view: ClusterView = self.view
+        self.spreadWaits.note(capacity.tokens, view)
+        let changed: Set<PodKey> = self.newNodeWaits.note(
+            capacity, resuming: Set(self.partialGangs.holds.keys).union(restarted.keys), view)
+        for pod in changed.union(self.spotAvoidance.excuse(capacity.purchases?.unserved ?? [])) {
+            self.kept.noteChange(of: pod)
+            self.outbox.requestCycle()
+        }
+        let plan: Plan = view.correctingReasons(
+            analysis.outcome.plan, pauses: self.startTimeouts.pauses(at: now), restarted: restarted,
+            partialGangs: self.partialGangs)
+        self.published = analysis.published(
+            self.recovery.addingStuckPods(plan, analysis.snapshot, view), cycle: self.cycleCount, capacity,
+            moves: self.moves.inProgress, view)
+        if exchange(&self.holds.spares, with: analysis.spares) != analysis.spares { self.outbox.requestCycle() }
+        let hasProbation: Bool = self.health.hasProbation
+        if self.precautions.adopt(analysis.precautions, after: analysis.outcome.plan, hasProbation: hasProbation) {
+            self.outbox.requestCycle()
+        }
+        self.impairedGangs.keep(analysis.impairedGangs, asOf: analysis.time)
+    }
+
     /// Carries out the parts of a survey that still hold. If any part is stale, requests another cycle.
     ///
     /// - Complexity: Proportional to what the proposals touch. A survey that scales down also counts the nodes.
@@ -11,36 +38,19 @@ extension ControlLoop {
         guard self.isLeader else { return CapacityDecision() }
         let hasSamePools = self.templates.declared == basis.pools
         if hasSamePools { self.templates.adoptLessons(of: memory.templates) }
-        let mayBuy =
-            hasSamePools && self.launches.tokenCount == basis.tokenCount
-            && self.launches.byToken.keys.allSatisfy(basis.tokens.contains)
-        let blocked = self.launches.backoff.blocked(atSeconds: now.seconds).subtracting(basis.blocked)
-        let leeways = basis.leeways.isEmpty ? [:] : self.view.leeways
-        func mayGiveUp(_ name: NodeName) -> Bool {
-            guard hasSamePools, let pool = self.nodes[name].flatMap(self.view.claim)?.pool else { return false }
-            return basis.leeways[pool].map { leeways[pool]?.covers($0) ?? false } ?? true
-        }
+        let check: BasisCheck = BasisCheck(basis, hasSamePools: hasSamePools, self.view, now)
         self.moves.endDelay(of: memory.searchedGangs)
         if !memory.searchedGangs.isEmpty { self.outbox.requestCycle() }
         var isStale = false
         for step in survey.steps {
-            var proposal = self.view.revised(step)
-            switch step.proposal {
-            case .buy(let planned, _):
-                if !mayBuy || blocked.contains(.init(pool: planned.pool, key: planned.offering)) { proposal = nil }
+            let proposal: Proposal? = check.revised(step, self.view)
+            if case .buy(let planned, _) = step.proposal {
                 var bought: Purchase?
                 if case .buy(let purchase, _)? = proposal { bought = purchase }
                 if bought != planned {
                     isStale = true
                     decision.correct(planned, to: bought)
                 }
-            case .buyReplacement(_, let offering, _): if !mayBuy || blocked.contains(offering) { proposal = nil }
-            case .drain(let node, _), .beginEmptying(let node): if !mayGiveUp(node) { proposal = nil }
-            case .move(let move): if !mayGiveUp(move.node) { proposal = nil }
-            case .replace(let nodes, _): if !nodes.allSatisfy(mayGiveUp) { proposal = nil }
-            case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying,
-                .postponeNotices, .answer, .moveGang, .moveOffSpot, .makeRoom, .evict, .cleanUp:
-                break
             }
             if let proposal { self.accept(proposal) } else { isStale = true }
         }
@@ -70,7 +80,7 @@ extension ControlLoop {
                 labels: self.nodes[node]?.labels ?? [:],
                 self.poolView)
         case .replace(let nodes, let places):
-            self.holdPlaces(places, forPodsEvictedAt: self.now + InterruptedNodes.Notice.replacementMillis)
+            self.holds.keep(places, forPodsEvictedAt: self.now + InterruptedNodes.Notice.replacementMillis, self.view)
             self.perform(self.interruptions.replace(nodes, self.view))
         case .confirmLaunch(let token, _): self.launches.note(token, isWanted: true)
         case .dropLaunch(let token): self.launches.note(token, isWanted: false)
@@ -83,23 +93,23 @@ extension ControlLoop {
         case .move(let move):
             let notice = Evictions.noticeMillis(for: self.stayingPods(move.pods))
             if notice > 0 || move.pods.contains(where: { self.pods[$0]?.replica != nil }) {
-                self.holdPlaces(move.assignments, forPodsEvictedAt: self.now + notice)
+                self.holds.keep(move.assignments, forPodsEvictedAt: self.now + notice, self.view)
             }
             self.perform(self.consolidation.carryOut(move, self.view))
         case .postponeNotices: self.perform(self.interruptions.postpone(self.view))
         case .answer(let answers): self.perform(self.interruptions.answer(answers, self.view))
         case .moveGang(let gang): self.perform(self.interruptions.move(gang, self.view))
         case .moveOffSpot(let places):
-            self.holdPlaces(places, forPodsEvictedAt: self.now)
+            self.holds.keep(places, forPodsEvictedAt: self.now, self.view)
             self.evict([self.anchorMoves.begin(places, self.view)])
         case .cleanUp(let needs): self.cleanups.replace(by: needs, self.now)
         case .makeRoom(let move):
             let pods = move.steps.map(\.pod)
             self.moves.begin(move, self.view)
             self.outbox.requestCycle()
-            self.holdPlaces(
+            self.holds.keep(
                 move.steps.map { Assignment(pod: $0.pod, node: $0.to) },
-                forPodsEvictedAt: self.now + Evictions.noticeMillis(for: self.stayingPods(pods)))
+                forPodsEvictedAt: self.now + Evictions.noticeMillis(for: self.stayingPods(pods)), self.view)
             self.evict([Eviction(pods.map { ($0, .moved(for: move.gang)) }) { $1 }])
         case .evict(let reasons, _, _): self.evict([reasons])
         }

@@ -1,8 +1,27 @@
 import SchedulingCycle
 import SchedulingModel
 
-/// The slow half of the decisions about capacity. It changes nothing.
+/// The slow half of the decisions about capacity. The loop acts on its result later.
 extension ControlLoop {
+    /// Call it before the snapshot for an analysis is taken.
+    mutating func revisePrecautions() {
+        self.holds.spares = self.precautions.revise(
+            self.holds.spares, self.holds.nominations, hasProbation: self.health.hasProbation, self.view)
+    }
+
+    /// - Parameter isNews: Whether the cluster may have changed since the last analysis that was published.
+    func analysis(of outcome: PlanOutcome, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Instant) -> Analysis {
+        var survey: CapacitySurvey?
+        if case .accepted = outcome.verdict {
+            survey = self.surveyCapacity(outcome.plan, snapshot, isNews: isNews, now)
+        }
+        return Analysis(
+            time: now, snapshot: snapshot, outcome: outcome, survey: survey,
+            unbound: self.unboundPods(booked: self.kept.decided.bookings),
+            impairedGangs: self.impairedGangs.find(on: self.health.unhealthyNodes, outcome.plan, self.view),
+            anchors: self.view.anchors, spares: self.holds.spares, precautions: self.precautions)
+    }
+
     /// Works out what to buy, scale down and evict. It may run on another thread, on a copy of the loop.
     ///
     /// - Parameters:
@@ -12,7 +31,7 @@ extension ControlLoop {
     func surveyCapacity(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Instant) -> CapacitySurvey {
         let view = self.view(at: now)
         guard self.isLeader else {
-            var decision = self.preview(plan, snapshot, view)
+            var decision = view.previewPurchases(plan, snapshot, self.purchasing)
             if self.configuration.isDryRun {
                 decision.gangMove = self.moves.survey(plan, snapshot, bought: decision, view)
             }
@@ -44,29 +63,6 @@ extension ControlLoop {
             startTimeouts: draft.loop.startTimeouts,
             searchedGangs: searchedGangs)
         return CapacitySurvey(decision: decision, steps: draft.steps, lead: (basis, memory))
-    }
-
-    /// What a leader would buy, for a replica that only shows it. The launches are read from their claims, and the
-    /// interruptions from the nodes' taints.
-    private func preview(_ plan: Plan, _ snapshot: ClusterSnapshot, _ view: ClusterView) -> CapacityDecision {
-        guard !plan.pending.isEmpty, !view.templates.declared.isEmpty else { return CapacityDecision() }
-        var (view, interruptions, purchasing) = (view, Interruptions(), self.purchasing)
-        view.launches = view.launches.asClaimed(view.poolView)
-        for node in view.nodes.values.filter({ !$0.taints.isEmpty }).sorted(by: { $0.name < $1.name }) {
-            for case .backOff(let claim) in interruptions.nodeChanged(node, view) {
-                view.launches.noteTaken(claim, view.now)
-            }
-        }
-        view.interrupted = interruptions.nodes
-        view.templates.learn(from: view.seenNodes(snapshot))
-        view.templates.learn(from: view.launches.market)
-        do throws(RefusedPlan) {
-            let outlook = try Outlook(plan, snapshot, view)
-            guard !outlook.plan.pending.isEmpty else { return outlook.decision(nil, view) }
-            return outlook.decision(try purchasing.buyForPods(outlook, (plan, snapshot), view).purchases, view)
-        } catch {
-            return CapacityDecision(violations: error.violations)
-        }
     }
 }
 

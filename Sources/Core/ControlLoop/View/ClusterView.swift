@@ -21,6 +21,9 @@ struct ClusterView: PodLocations {
 
     var poolView: PoolView { PoolView(cluster: self.cluster, templates: self.templates, now: self.now) }
 
+    /// See `ControlLoop.isBlind`.
+    var isBlind: Bool { self.cluster.isBlind }
+
     /// The time in seconds since 1970.
     var wallSeconds: Int64 { self.configuration.wallTime(at: self.now).seconds }
 

@@ -1,5 +1,5 @@
 public import SchedulingCycle
-package import SchedulingModel
+public import SchedulingModel
 
 /// What the parts have decided, for reading.
 extension ControlLoop: PodLocations {
@@ -15,6 +15,8 @@ extension ControlLoop: PodLocations {
             pausedControllers: self.pausedControllers, templates: self.templates, launches: self.launches,
             interrupted: self.interrupted)
     }
+
+    var poolView: PoolView { PoolView(cluster: self.cluster, templates: self.templates, now: self.now) }
 
     var scaleDowns: ScaleDowns { self.consolidation.scaleDowns }
     var interrupted: InterruptedNodes { self.interruptions.nodes }
@@ -54,4 +56,49 @@ extension ControlLoop: PodLocations {
 
     /// Whether Berth has stopped preempting for this pod, because it has reached `preemptionLimit`.
     package func hasGivenUpEvicting(for key: PodKey) -> Bool { self.preemptions.hasGivenUp(key) }
+
+    /// The configured pools, with what is left of the month's limit.
+    package var declaredPools: [NodePool] { self.templates.declared }
+
+    /// Nil without a limit for the month, or without a record that makes sense.
+    package var spentThisMonthMicroUSD: Int64? { self.monthlyLimit.record?.spentMicroUSD }
+
+    /// The machines that Berth pays for, by pool and capacity type. A machine counts from the provider's reply to its
+    /// launch until it is known to be gone. Empty on a replica that is not the leader.
+    public var heldMachines: [HeldMachines] { self.view.heldMachines }
+
+    /// The price of the machines that still boot, and of the unused share of the others.
+    ///
+    /// - Complexity: Linear in the bought machines and their pods.
+    package var idlePerHourMicroUSD: Int64 { self.view.idlePerHourMicroUSD }
+
+    /// The price of the pod's share of its bought node, for the work that its stop loses. Nil if the
+    /// eviction has another cause than the cloud or a saving.
+    package func restartCostMicroUSD(of key: PodKey, because reason: EvictionReason) -> Int64? {
+        self.view.restartCostMicroUSD(of: key, because: reason)
+    }
+
+    /// Whether this process is the leader and tracks the machine: a launch claim contains the machine, or the provider
+    /// lists it with a launch token that has no claim.
+    package func knows(_ machine: MachineID) -> Bool {
+        self.isLeader
+            && (self.launches.token(of: machine) != nil
+                || self.launches.unclaimed.orphans.values.contains { $0.machines.contains { $0.id == machine } })
+    }
+
+    /// The number of bought nodes that are down, and that are kept because many nodes are.
+    package var nodeCountKeptInOutage: Int { self.deadNodes.areDoubted ? self.deadNodes.since.count : 0 }
+
+    /// The report of the node whose fault causes an eviction; nil if the eviction has another cause.
+    package func fault(behind reason: EvictionReason) -> String? {
+        if case .interrupted(let node) = reason { return self.interrupted.fault(on: node, self.cluster) }
+        if case .gangMoves(_, let node) = reason { return self.interrupted.fault(on: node, self.cluster) }
+        return nil
+    }
+
+    /// What the loss of an evicted pod means for its Job, together with the Job's other current losses. Nil for a pod
+    /// without a Job.
+    public func jobLoss(of key: PodKey) -> JobLosses.Loss? {
+        self.pods[key].flatMap { $0.state.jobRetries == nil ? nil : self.ledger().jobLosses.loss(ofLeaving: $0.state) }
+    }
 }

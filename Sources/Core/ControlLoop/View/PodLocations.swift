@@ -58,6 +58,12 @@ extension PodLocations {
         return self.pods(on: name).contains { !$0.state.isDaemonOrStaticPod && !(isDead && self.isLeaving($0)) }
     }
 
+    /// The machines of a provider's list whose nodes are in use.
+    func machinesInUse(among result: PoolResult) -> Set<MachineID> {
+        guard case .machines(let machines) = result else { return [] }
+        return Set(machines.map(\.id).filter { self.cluster.nodeByMachine[$0].map(self.isInUse) ?? false })
+    }
+
     /// Nodes that have pods or placements in progress. DaemonSet and static pods do not count, nor do terminating or
     /// evicted pods on a node that has been not ready for `unreadyMillis`.
     func nodesInUse() -> Set<NodeName> {

@@ -1,12 +1,9 @@
 import CapacityPlanner
-package import SchedulingModel
+import SchedulingModel
 
-/// The machines that Berth pays for, for cost accounting.
-extension ControlLoop {
-
-    /// The machines that Berth pays for, by pool and capacity type. A machine counts from the provider's reply to its
-    /// launch until it is known to be gone. Empty on a replica that is not the leader.
-    public var heldMachines: [HeldMachines] {
+/// The machines that Berth pays for, for cost accounting. The loop's members of the same names have the details.
+extension ClusterView {
+    var heldMachines: [HeldMachines] {
         struct Key: Hashable {
             var pool: String
             var capacityType: CapacityType
@@ -32,32 +29,26 @@ extension ControlLoop {
         return held.values.sorted { ($0.pool, $0.capacityType) < ($1.pool, $1.capacityType) }
     }
 
-    /// The price of the machines that still boot, and of the unused share of the others.
-    ///
-    /// - Complexity: Linear in the bought machines and their pods.
-    package var idlePerHourMicroUSD: Int64 {
-        let view = self.view
+    var idlePerHourMicroUSD: Int64 {
         let prices = self.launches.all.flatMap { launch in
             launch.claim.machines.map { machine in
                 let used = self.cluster.node(of: machine.id).map { Self.share(of: self.pods(on: $0.name), on: $0) }
-                return Double(view.price(of: launch.claim)) * (1 - (used ?? 0))
+                return Double(self.price(of: launch.claim)) * (1 - (used ?? 0))
             }
         }
         return Int64(min(prices.reduce(0, +), 9e18))
     }
 
-    /// The price of the pod's share of its bought node, for the work that its stop loses. Nil if the
-    /// eviction has another cause than the cloud or a saving.
-    package func restartCostMicroUSD(of key: PodKey, because reason: EvictionReason) -> Int64? {
+    func restartCostMicroUSD(of key: PodKey, because reason: EvictionReason) -> Int64? {
         if !reason.isInterruption { guard case .consolidated = reason else { return nil } }
         guard let pod = self.pods[key], let node = pod.state.node.flatMap({ self.nodes[$0] }),
-            let claim = self.view.claim(of: node)
+            let claim = self.claim(of: node)
         else { return nil }
-        let age = Double(self.view.wallSeconds.subtractingSaturated(pod.state.runningSinceSeconds)) / 3600
+        let age = Double(self.wallSeconds.subtractingSaturated(pod.state.runningSinceSeconds)) / 3600
         let costs = self.configuration.interruptions
         let hours = min(
             max(0, age), pod.state.stopCost.kind >= .repeats ? .infinity : costs.lostWorkHours + costs.restartHours)
-        return Int64(min(Double(self.view.price(of: claim)) * Self.share(of: [pod], on: node) * hours, 9e18))
+        return Int64(min(Double(self.price(of: claim)) * Self.share(of: [pod], on: node) * hours, 9e18))
     }
 
     /// The share of the node's accelerators that the pods use. A node without any is used by any workload.

@@ -1,0 +1,70 @@
+import SchedulingCycle
+import SchedulingModel
+
+/// Whether the reasons of an eviction still hold, after its dry runs, its notice or a failed call.
+///
+/// Keep it only for one call, like the view in it.
+struct EvictionGrounds {
+    let view: ClusterView
+    let holds: Holds
+    let moves: MovesForGangs
+
+    func stillWants(_ eviction: Eviction) -> Bool {
+        if eviction.values.allSatisfy({ self.view.cause(of: $0) == .move }), self.hasLostDestination(eviction) {
+            return false
+        }
+        return Dictionary(grouping: eviction, by: \.value).allSatisfy { self.stillWants($0, for: $1.map(\.key)) }
+    }
+
+    /// Whether a pod is moved to a node that is closed, is gone, or has an interruption notice.
+    private func hasLostDestination(_ eviction: Eviction) -> Bool {
+        eviction.keys.compactMap { self.view.pods[$0]?.state }.contains { pod in
+            guard let node = self.holds.destination(of: pod, in: self.view.gangs.gang(of: pod)) else { return false }
+            return self.view.nodes[node]?.isClosed != false || self.view.interrupted.notices[node] != nil
+        }
+    }
+
+    private func stillWants(_ reason: EvictionReason, for keys: [PodKey]) -> Bool {
+        let nodes = keys.map { self.view.pods[$0]?.state.node }
+        switch reason {
+        case .pinnedToLostNode(let node): return nodes.allSatisfy { $0 == nil } && self.view.nodes[node] == nil
+        case .pinnedWithoutRoom: return nodes.allSatisfy { $0 == nil }
+        case .gangIncomplete(let gang), .gangBroken(let gang):
+            let members = self.boundMembers(of: gang)
+            return members.isEmpty
+                || !GangStatus(self.view.gangs.groups(of: gang), members: members).incompleteTopGroups.isEmpty
+        case .notStarted(let gang): return self.boundMembers(of: gang).contains { $0.stall?.isBeforeStart == true }
+        case .preempted(let holder), .overran(let holder):
+            // Berth does not keep the nominations of single pods that kube-scheduler places.
+            return self.holds.nominations[holder] != nil
+                || self.view.pods[holder].map {
+                    $0.mechanism == .scheduler && $0.state.group == nil && self.view.place(of: $0) == nil
+                } == true
+        case .aboveGuarantee(let holder): return self.holds.nominations[holder] != nil && self.areAboveGuarantees(keys)
+        case .leavesSpot: return !self.view.launches.market.reclaiming.isEmpty
+        case .moved(let gang): return self.moves.isMoving(for: gang, self.view.now)
+        case .consolidated(let node): return if case .emptying? = self.view.scaleDowns[node] { true } else { false }
+        case .interrupted(let node), .gangMoves(_, let node), .replaced(let node):
+            return self.view.interrupted.notices[node] != nil
+        }
+    }
+
+    /// Whether the pods' owners still hold more than their guarantees. Other work of theirs may have ended during the notice.
+    ///
+    /// - Complexity: O(pods).
+    private func areAboveGuarantees(_ keys: [PodKey]) -> Bool {
+        let policy = self.view.configuration.planner.queue
+        var held = Dictionary(keys.compactMap { self.view.pods[$0].map { (policy.owner(of: $0.state), 0) } }) { $1 }
+        for pod in self.view.pods.values
+        where !pod.state.isTerminating && held[policy.owner(of: pod.state)] != nil && self.view.place(of: pod) != nil {
+            held[policy.owner(of: pod.state)]? += pod.state.deviceThousandths
+        }
+        return held.allSatisfy { $1 > 1000 * policy.guarantees[$0, default: 0] }
+    }
+
+    /// The members that are bound to an existing node and not terminating, including those that Berth is about to evict.
+    private func boundMembers(of gang: PodGroupKey) -> [PodState] {
+        self.view.gangs.groups(of: gang).flatMap { self.view.cluster.members(of: $0.key) }.map(\.state)
+            .filter { $0.node.flatMap { self.view.nodes[$0] } != nil && !$0.isTerminating }
+    }
+}
