@@ -9,7 +9,7 @@ metadata:
     {{- include "berth.podLabels" (list . "berth-test") | nindent 4 }}
   annotations:
     helm.sh/hook: test
-    # The pod stays, for `helm test --logs`.
+    # The pod stays, for `kubectl logs`.
     helm.sh/hook-delete-policy: before-hook-creation
 spec:
   restartPolicy: Never
