@@ -26,7 +26,9 @@ Json = dict[str, Any]
 Objects = dict[str, Json]
 
 NAMESPACE = "berth-system"
-RELEASED_COMMITS = ("43bcad1", "a945453a", "5ba47329")
+RELEASED_COMMITS = ("43bcad1", "a945453a", "5ba47329", "52bcc539")
+# The last of them that did not derive rights from the configuration.
+LAST_WITHOUT_DERIVED_RIGHTS = "5ba47329"
 RIGHTS = {
     "buyNodes": "berth-buy-nodes", "clusterAPI": "berth-cluster-api", "allocateDevices": "berth-allocate-devices",
     "nodeClaims": "berth-node-claims", "provisioningRequests": "berth-provisioning-requests"}
@@ -41,7 +43,13 @@ OTHER_VALUES: Json = {
     "imagePullSecrets": [{"name": "pull"}], "replicas": 1, "configuration": {"placementGate": "example.com/gate"},
     "extender": {"enabled": True, "tlsSecret": "tls"}, "packNamespaces": ["a"], "packExcludedNamespaces": ["b"],
     "monitoringLabels": {"release": "a"}, "pageAccess": "open", "apiServerPorts": [444], "priorityClassName": "high",
-    "resources": {"limits": {"memory": "1Gi"}}, "nodeSelector": {"a": "b"}, "tolerations": [{"operator": "Exists"}]}
+    "resources": {"limits": {"memory": "1Gi"}}, "nodeSelector": {"a": "b"}, "tolerations": [{"operator": "Exists"}],
+    "history": {"persistent": True}, "podLabels": {"a": "b"}, "podAnnotations": {"a": "b"},
+    "affinity": {"podAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [
+        {"weight": 1, "podAffinityTerm": {"topologyKey": "a"}}]}},
+    "podSecurityContext": {"fsGroup": 1}, "serviceAccount": {"annotations": {"a": "b"}},
+    "env": [{"name": "A", "value": "b"}], "extraVolumes": [{"name": "a", "emptyDir": {}}],
+    "extraVolumeMounts": [{"name": "a", "mountPath": "/a"}], **dict.fromkeys(RIGHTS, True)}
 
 
 def pools(*providers: Json | None, **settings: Any) -> Json:
@@ -85,11 +93,14 @@ def intended_changes(commit: str, values: Json) -> Iterator[str]:
     # No value decides what these contain.
     yield "^/ConfigMap/berth-dashboard/data|^/PrometheusRule/berth/spec|^/Pod/berth-test/spec/(containers|automount)"
     yield "^/Pod/berth-test/(spec/restartPolicy|metadata/annotations/helm.sh/hook-delete-policy)"
-    if commit != "5ba47329":
+    if commit in ("43bcad1", "a945453a"):
         # These charts gated by admission policy even if the cluster served none, and let a dry run write.
         yield "^/MutatingAdmissionPolicy"
         if values.get("dryRun"):
             yield "^/(Cluster)?Role/[^/]+/rules"
+    if values.get("history") and not values.get("dryRun"):
+        # The history now goes on after the switch, and its volume has one writer. The upgrade notes say so.
+        yield "^/Deployment/berth/spec/replicas|^/PodDisruptionBudget/berth$"
     if commit == "43bcad1" and "priorityClassName" not in values:
         yield "/priorityClassName$"
 
@@ -264,7 +275,7 @@ class Checks:
             self.check(f"{len(cases)} sets of values of {commit} keep their effect", not lost, sorted(lost))
 
     def upgrades(self) -> None:
-        if not (chart := self.released_chart(RELEASED_COMMITS[-1])):
+        if not (chart := self.released_chart(LAST_WITHOUT_DERIVED_RIGHTS)):
             return
 
         def upgrade(values: Json, **options: bool) -> set[str]:
