@@ -86,4 +86,10 @@ struct RunTimeTests {
         #expect(bad.findings.count == 3)
         #expect(bad.configuration.queue == .standard)
     }
+
+    @Test("a guarantee without a number is an error", arguments: ["{vision:16}", "{vision: , speech: 16}"])
+    func emptyGuarantee(guarantees: String) {
+        let findings = BerthConfiguration.read("queue: {guarantees: \(guarantees)}", file: "f").findings
+        #expect(findings.count { $0.severity == .error && $0.description.contains("guarantees.vision") } == 1)
+    }
 }

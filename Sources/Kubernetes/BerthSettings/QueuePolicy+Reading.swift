@@ -35,6 +35,10 @@ extension QueuePolicy {
     private mutating func readGuarantees(_ fields: ObjectReader) {
         guard let guarantees = fields.object("guarantees") else { return }
         for (namespace, _) in guarantees.value.members {
+            // YAML reads `{vision:16}` as one key without a value.
+            if !guarantees.has(namespace) {
+                guarantees.report(namespace, expected: "a number of GPUs, after a colon and a space")
+            }
             self.guarantees[namespace] = guarantees.integer(namespace, in: 0...10_000_000).map(Int.init)
         }
         guard !self.guarantees.isEmpty else { return }
