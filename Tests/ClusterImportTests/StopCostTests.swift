@@ -125,6 +125,23 @@ struct StopCostTests {
         #expect(cluster.findings.contains { $0.expected.contains("spec.jobTemplate.metadata") } == !isOnTemplate)
     }
 
+    @Test(
+        "a mistake on the Job template of a CronJob or a JobSet is named with its path",
+        arguments: [
+            "annotations: {berth.dev/checkpoint-evry: 30m}", "annotations: {berth.dev/checkpoint-every: soon}",
+            "labels: {berth.dev/checkpoint-every: 30m}",
+        ])
+    func jobTemplates(metadata: String) {
+        let job = "{metadata: {\(metadata)}, spec: {\(Self.template)}}"
+        let cluster = ManifestImport.cluster(
+            "{apiVersion: batch/v1, kind: CronJob, metadata: {name: c}, spec: {schedule: '@daily', jobTemplate: \(job)}}",
+            "{apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet, metadata: {name: s}, "
+                + "spec: {replicatedJobs: [{name: w, template: \(job)}]}}")
+        for path in ["spec.jobTemplate.metadata.", "spec.replicatedJobs[0].template.metadata."] {
+            #expect(cluster.findings.count { $0.severity == .warning && $0.description.contains(path) } == 1)
+        }
+    }
+
     @Test("the running pods of a RayJob resume if it says so")
     func runningRayJob() {
         func owner(_ kind: String) -> String {
