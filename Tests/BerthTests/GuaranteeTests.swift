@@ -38,13 +38,17 @@ struct GuaranteeTests {
         #expect(table.contains("evict a/more from n2, to take back borrowed GPUs"), "\(table)")
     }
 
-    /// What `berth explain b/new` says. The pod has waited for ten seconds, so it evicts no borrower yet.
-    private static func explanation(beside objects: [String]) -> String {
+    /// What `berth explain b/new` says, or `berth queue` in this format. The pod has waited for ten seconds, so it evicts no borrower yet.
+    private static func explanation(beside objects: [String], queue: PlanFormat? = nil) -> String {
         let waiting = SmallPlan.object(
             "v1/Pod", "new", isExported: true, metadata: "namespace: b, creationTimestamp: '1970-01-01T00:16:30Z'",
             "schedulerName: berth, \(SmallPlan.containers(gpus: 8))")
         var request = Manifest.table
         (request.explain, request.atSeconds) = ("b/new", 1000)
+        if let queue {
+            request.listQueue(in: nil)
+            request.output = queue
+        }
         return PlanRun(request: request).respond(
             to: [Manifest.file((Self.nodes + objects + [waiting]).joined(separator: "\n---\n"), name: "input.yaml")],
             configuration: Manifest.file("queue: {guarantees: {a: 8, b: 8}}", name: "berth.yaml")
@@ -65,6 +69,13 @@ struct GuaranteeTests {
         let text = Self.explanation(beside: running + (hasBudget ? [budget] : []))
         #expect(!text.contains("Nothing to do"), "\(text)")
         #expect(["a holds 16 of 8", "a/r1", cause, remedy].allSatisfy { text.contains($0) }, "\(text)")
+    }
+
+    @Test("the queue says that too", arguments: [PlanFormat.table, .json])
+    func blockedInQueue(format: PlanFormat) {
+        let text = Self.explanation(beside: [1, 2].map { Self.pod("r\($0)", in: "a", on: "n\($0)") }, queue: format)
+        #expect(
+            ["a/r1", "a stop would end it", "berth.dev/may-be-stopped"].allSatisfy { text.contains($0) }, "\(text)")
     }
 
     @Test("it has nothing to do if Berth can stop one of the borrowers")

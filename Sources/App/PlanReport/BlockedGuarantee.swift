@@ -45,6 +45,31 @@ struct BlockedGuarantee: Sendable {
 }
 
 extension PlanReport {
+    func blockedGuarantee(of entry: QueueEntry) -> BlockedGuarantee? {
+        guard let pod = entry.pods.first, self.queuePositions[pod].flatMap({ self.blockedGuarantees[$0] }) != nil
+        else { return nil }
+        return self.plan.pending.first { $0.pod == pod }.flatMap { self.blockedGuarantee(of: $0) }
+    }
+
+    /// Empty for nil.
+    func members(of blocked: BlockedGuarantee?) -> [ReportValue.Member] {
+        guard let blocked else { return [] }
+        let members: [ReportValue.Member] = [
+            .init("message", .string(blocked.message(isConfined: self.isConfined))),
+            .init("advice", .string(blocked.advice)),
+        ]
+        return [.init("blockedGuarantee", .object(members))]
+    }
+
+    /// The part of `berth queue` that says why these workloads do not get their guarantees. Each cause stands once.
+    func blockedSection(of entries: [QueueEntry], _ style: TableStyle) -> [String] {
+        var seen: Set<String> = []
+        let lines: [String] = entries.compactMap { self.blockedGuarantee(of: $0) }.map {
+            "  \($0.message(isConfined: self.isConfined)). Fix: \($0.advice)"
+        }.filter { seen.insert($0).inserted }
+        return lines.isEmpty ? [] : [style.heading("Waiting for borrowers")] + lines
+    }
+
     /// Nil if the pod gets a new node, or if the plan has found a smaller fix than more nodes.
     func blockedGuarantee(of pending: PendingPod) -> BlockedGuarantee? {
         guard let blocked = self.queuePositions[pending.pod].flatMap({ self.blockedGuarantees[$0] }),

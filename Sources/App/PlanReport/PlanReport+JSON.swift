@@ -129,17 +129,8 @@ extension PlanReport {
                     .init("message", .string(self.message(for: pending))),
                     .init("evidence", evidence),
                     .init("fix", self.fixValue(of: pending, &listed)),
-                ] + notes + self.guaranteeMembers(of: pending) + self.stopMembers(of: pending.pod))
+                ] + notes + self.members(of: self.blockedGuarantee(of: pending)) + self.stopMembers(of: pending.pod))
         }
-    }
-
-    private func guaranteeMembers(of pending: PendingPod) -> [ReportValue.Member] {
-        guard let blocked = self.blockedGuarantee(of: pending) else { return [] }
-        let members: [ReportValue.Member] = [
-            .init("message", .string(blocked.message(isConfined: self.isConfined))),
-            .init("advice", .string(blocked.advice)),
-        ]
-        return [.init("blockedGuarantee", .object(members))]
     }
 
     /// Empty for a pod that was not imported.

@@ -188,7 +188,8 @@ extension PlanReport {
         return style.text(ofSections: { style in
             [
                 self.warningSection(style), rows.isEmpty && report.queued.isEmpty ? [nothing] : rows,
-                self.shareSection(style, in: namespace), report.queuedSection(style),
+                self.shareSection(style, in: namespace), self.blockedSection(of: entries, style),
+                report.queuedSection(style),
             ]
         })
     }
@@ -241,7 +242,7 @@ extension PlanReport {
     }
 
     private func value(of entry: QueueEntry) -> ReportValue {
-        .object([
+        let members: [ReportValue.Member] = [
             .init("name", .string(entry.name)), .init("group", .optional(entry.group?.description)),
             .init("owner", .string(entry.owner)), .init("priority", .integer(Int64(entry.priority))),
             .init("gpus", .integer(entry.deviceCount)),
@@ -251,7 +252,8 @@ extension PlanReport {
             .init("ahead", .strings(self.ahead(of: entry).names)),
             .init("reservedNodes", .strings(self.reservedNodes(of: entry).map(\.rawValue))),
             .init("start", self.startValue(of: entry)),
-        ])
+        ]
+        return .object(members + self.members(of: self.blockedGuarantee(of: entry)))
     }
 
     private func startValue(of entry: QueueEntry) -> ReportValue {
