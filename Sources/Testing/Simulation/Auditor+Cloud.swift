@@ -120,7 +120,8 @@ extension Auditor {
     private func unbought(_ world: ChaosWorld) -> String? {
         let cluster = world.store.observed
         let snapshot = ClusterSnapshot(
-            nodes: cluster.nodes, pods: self.demand(in: cluster), groups: cluster.groups, topology: cluster.topology)
+            nodes: cluster.nodes, pods: self.demand(in: cluster, world), groups: cluster.groups,
+            topology: cluster.topology)
         let pools = world.realPools.map { pool in
             var pool = pool
             let living = world.cloud.living.filter { $0.pool == pool.name && !world.isOrdinary($0) }
