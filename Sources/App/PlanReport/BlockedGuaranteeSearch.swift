@@ -77,7 +77,7 @@ struct BlockedGuaranteeSearch {
         return pod.refusesDisruption ? .doNotDisrupt : .endsWork
     }
 
-    /// Of several owners or causes, names the one with the most pods, and among these the first by node.
+    /// Names the owner and cause that have the most pods in the way. Ties go by the order of the nodes.
     private func blockers(of demand: Demand, like pod: PodState) -> BlockedGuarantee? {
         let size: Int = max(1, pod.thousandthsOfShare)
         var (placeCount, blockedCount): (Int, Int) = (0, 0)
