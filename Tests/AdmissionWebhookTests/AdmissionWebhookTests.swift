@@ -106,6 +106,17 @@ struct AdmissionWebhookTests {
         #expect(stored.bundles == [expected, expected])
     }
 
+    @Test("a running replica stays trusted while others come and go")
+    func staysTrusted() async throws {
+        let stored = StoredWebhooks()
+        let client = KubernetesClient(transport: stored)
+        for number in (1...2 * AuthorityPublisher.bundleLimit).flatMap({ [0, $0] }) {
+            try await AuthorityPublisher(authority: Array(Self.authority(number).utf8), client: client) { _ in }
+                .publish()
+            #expect(stored.bundles[0].contains(Self.authority(0)))
+        }
+    }
+
     @Test("a client that trusts only the published authorities gets its answer")
     func trusted() async throws {
         let stored = StoredWebhooks()

@@ -6,7 +6,8 @@ import Services
 /// Keeps this process's certificate authority in the `caBundle` of Berth's webhooks.
 ///
 /// Each replica creates its own authority when it starts, and adds it to those of the others. So no key leaves a
-/// process, and Berth needs no Secret. The oldest entries are dropped; a replica that still runs adds its own again.
+/// process, and Berth needs no Secret. The oldest entries are dropped; a replica that still runs adds its own again
+/// just before that.
 struct AuthorityPublisher: Service {
     /// PEM text.
     let authority: [UInt8]
@@ -36,7 +37,7 @@ struct AuthorityPublisher: Service {
         } while (try? await Task.sleep(for: Self.interval)) != nil
     }
 
-    /// Writes only if a webhook lacks the authority.
+    /// Writes only if a webhook lacks the authority, or will soon.
     func publish() async throws(KubernetesError) {
         let object = JSONTree(try await self.client.get(Self.path).root)
         let changed = (object["webhooks"]?.elements ?? []).compactMap { webhook -> JSONTree? in
@@ -52,12 +53,13 @@ struct AuthorityPublisher: Service {
     }
 
     /// - Parameter bundle: PEM text in Base64, oldest certificate first.
-    /// - Returns: Nil if the bundle already has the authority.
+    /// - Returns: Nil if the bundle has the authority, and is not about to drop it.
     private func adding(to bundle: String) -> String? {
         let own = Self.certificates(in: self.authority)
         let known = Self.certificates(in: Data(base64Encoded: bundle).map(Array.init) ?? [])
-        guard !own.allSatisfy(known.contains) else { return nil }
-        return Data((known + own).suffix(Self.bundleLimit).joined().utf8).base64EncodedString()
+        guard !own.allSatisfy(known.suffix(Self.bundleLimit - 2).contains) else { return nil }
+        return Data((known.filter { !own.contains($0) } + own).suffix(Self.bundleLimit).joined().utf8)
+            .base64EncodedString()
     }
 
     /// The complete PEM blocks of the text.
