@@ -101,6 +101,8 @@ def intended_changes(commit: str, values: Json) -> Iterator[str]:
     if values.get("history") and not values.get("dryRun"):
         # The history now goes on after the switch, and its volume has one writer. The upgrade notes say so.
         yield "^/Deployment/berth/spec/replicas|^/PodDisruptionBudget/berth$"
+        # So other pods serve the webhook.
+        yield "^/MutatingWebhookConfiguration/berth/.*/clientConfig/service/name$"
     if commit == "43bcad1" and "priorityClassName" not in values:
         yield "/priorityClassName$"
 
@@ -250,6 +252,10 @@ class Checks:
         ]:
             found = effect({"dryRun": is_dry_run, "history": history})
             self.check(name, found == expected, found)
+        objects = self.render({"packGPUs": True, "history": {"persistent": True}})
+        wanted = {f"{kind}/berth-webhook" for kind in ("Deployment", "Service", "PodDisruptionBudget")}
+        called = objects["MutatingWebhookConfiguration/berth"]["webhooks"][0]["clientConfig"]["service"]["name"]
+        self.check("other pods serve its webhook", wanted <= set(objects) and called == "berth-webhook", called)
 
     def rendering(self) -> None:
         hooks = [name for name, one in parsed(self.chart.render({})).items() if "helm.sh/hook" in json.dumps(one)]

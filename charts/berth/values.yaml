@@ -15,7 +15,7 @@ imagePullSecrets: []
 # Plan and explain, and write nothing.
 dryRun: false
 history:
-  # Keeps the history on a 1 GiB volume, also across the switch. Berth then has one replica.
+  # Keeps the history on a 1 GiB volume, also across the switch. The controller then has one replica.
   persistent: false
   # Empty selects the default class.
   storageClass: ""
@@ -70,7 +70,7 @@ tolerations: []
 affinity: {}
 # Labels of all pods.
 podLabels: {}
-# Annotations of the controller's pods.
+# Annotations of the pods of the controller and the webhook.
 podAnnotations: {}
 # Additions such as `fsGroup`. The user is the image's, 65532, or the one that OpenShift assigns. Outside OpenShift, `history` sets `fsGroup`.
 podSecurityContext: {}

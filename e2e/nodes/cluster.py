@@ -101,7 +101,7 @@ class Cluster:
 
     def restart_berth(self) -> None:
         earlier = {pod["metadata"]["name"] for pod in self.controller_pods()}
-        self.run("kubectl", "rollout", "restart", "deployment/berth", "--namespace", NAMESPACE)
+        self.run("kubectl", "rollout", "restart", "deployments", "--namespace", NAMESPACE)
         until("Berth's controller leads", lambda: self.is_rolled_out(earlier))
 
     def controller_pods(self) -> list[Json]:

@@ -5,8 +5,9 @@ import threading
 import time
 
 import names
-from cluster import Cluster
+from cluster import NAMESPACE, Cluster
 from scene import PODS, Scene, expect, template
+from switch_play import add_volume
 
 ROLLOUT_COUNT = 4
 CALLER_COUNT = 2
@@ -21,12 +22,18 @@ def try_pods(cluster: Cluster, is_over: threading.Event) -> list[bool]:
     return results
 
 
+def wait_for_deployments(cluster: Cluster) -> None:
+    cluster.run("kubectl", "rollout", "status", "deployments", "--namespace", NAMESPACE, "--timeout=120s")
+
+
 def no_pod_passes(scene: Scene) -> None:
     """Every new GPU pod gets the gate during helm upgrade and rollout restart."""
     cluster, ungated_count = scene.cluster, 0
-    for replica_count in (2, 1):
-        values, is_over = ("packGPUs=true", f"replicas={replica_count}"), threading.Event()
+    add_volume(scene, "rollouts")
+    for setting in ("replicas=2", "replicas=1", "history.persistent=true"):
+        values, is_over = ("packGPUs=true", setting), threading.Event()
         cluster.install_berth(*values)
+        wait_for_deployments(cluster)
         # The API server learns of a new webhook a little later.
         time.sleep(3)
         with concurrent.futures.ThreadPoolExecutor() as pool:
@@ -34,11 +41,13 @@ def no_pod_passes(scene: Scene) -> None:
             try:
                 for number in range(ROLLOUT_COUNT // 2):
                     cluster.install_berth(*values, f"podAnnotations.rollout=r{number}")
+                    wait_for_deployments(cluster)
                     cluster.restart_berth()
+                    wait_for_deployments(cluster)
             finally:
                 is_over.set()
         results = [is_gated for caller in callers for is_gated in caller.result()]
         ungated_count += results.count(False)
         scene.figures.append(
-            f"replicas={replica_count}: {results.count(False)} of {len(results)} ungated in {ROLLOUT_COUNT} rollouts")
+            f"{setting}: {results.count(False)} of {len(results)} ungated in {ROLLOUT_COUNT} rollouts")
     expect(not ungated_count, f"{ungated_count} pods got no gate")

@@ -106,12 +106,12 @@ def read_comparison(cluster: Cluster) -> Json:
             forward.kill()
 
 
-def add_volume(scene: Scene) -> None:
+def add_volume(scene: Scene, name: str) -> None:
     """The cluster has no storage class. The folder is root's, as on a new disk."""
-    folder = scene.cluster.folder / "history"
+    folder = scene.cluster.folder / name
     folder.mkdir(mode=0o755)
     on_system = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["system"]}]}
-    scene.create("/api/v1/persistentvolumes", {"metadata": {"name": "history"}, "spec": {
+    scene.create("/api/v1/persistentvolumes", {"metadata": {"name": name}, "spec": {
         "capacity": {"storage": "1Gi"}, "accessModes": ["ReadWriteOnce"], "local": {"path": str(folder)},
         "nodeAffinity": {"required": {"nodeSelectorTerms": [on_system]}}}})
 
@@ -124,7 +124,7 @@ def observe_then_place(scene: Scene) -> None:
     for node, rack in racks.items():
         labels = {names.RACK: rack, "node.kubernetes.io/instance-type": "p4d.24xlarge"}
         cluster.patch(f"{NODES}/{node}", {"metadata": {"labels": labels}})
-    add_volume(scene)
+    add_volume(scene, "history")
     cluster.install_berth("dryRun=true", "history.persistent=true")
     first_runs = run_jobs(scene, "before", jobs)
     cluster.restart_berth()

@@ -10,24 +10,26 @@ package import Services
 /// It gates every pod that it is asked about. The API server selects these pods, with the same conditions as in the
 /// admission policy. The webhook keeps no state, and never refuses a pod.
 package struct AdmissionWebhook: Sendable {
-    /// The name of the MutatingWebhookConfiguration, and of the Service in it.
+    /// The name of the MutatingWebhookConfiguration.
     static let name = "berth"
 
     private let gate: String
+    private let service: String
 
-    package init(gate: String) { self.gate = gate }
+    /// - Parameter service: The name of the Service through which the API server calls.
+    package init(gate: String, service: String = "berth") { (self.gate, self.service) = (gate, service) }
 
     /// The server, with a new certificate, and the service that makes the API server trust this certificate.
     ///
     /// - Parameters:
-    ///   - namespace: The namespace of the Service through which the API server calls.
+    ///   - namespace: The namespace of the Service.
     ///   - onProblem: Called with the cause if the certificate cannot be published.
     package func services(
         host: String, port: Int, namespace: String, client: KubernetesClient,
         onReady: @escaping @Sendable (Int) -> Void = { _ in }, onProblem: @escaping @Sendable (String) -> Void
     ) throws -> [any Service] {
         let authority = try CertificateAuthority()
-        let identity = try authority.server(hostName: "\(Self.name).\(namespace).svc")
+        let identity = try authority.server(hostName: "\(self.service).\(namespace).svc")
         var configuration = HTTPServerConfiguration(
             host: host, port: port, tls: .init(certificateChain: identity.certificate, key: identity.key))
         // The API server accepts no pod above 3 MiB.

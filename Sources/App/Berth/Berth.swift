@@ -12,7 +12,7 @@ struct Berth: AsyncParsableCommand {
         subcommands: [
             PlanCommand.self, ExplainCommand.self, QueueCommand.self, PoolsCommand.self, ControllerCommand.self,
             SimulateCommand.self, AdviseCommand.self, UsageCommand.self, AuditCommand.self, CleanupCommand.self,
-            CheckCommand.self, CompareCommand.self, SnapshotCommand.self, NamesCommand.self,
+            CheckCommand.self, CompareCommand.self, SnapshotCommand.self, NamesCommand.self, WebhookCommand.self,
         ])
 
     /// From the environment variable `BERTH_COMMIT` of the build, or `unknown`.

@@ -2,8 +2,6 @@ import ArgumentParser
 import CommandIO
 import Comparing
 import ControllerServices
-import HTTPServing
-import KubernetesClient
 
 /// `berth controller`: parses the arguments. `ControllerRun` does the work.
 struct ControllerCommand: AsyncParsableCommand {
@@ -104,17 +102,6 @@ struct ControllerCommand: AsyncParsableCommand {
         request.authorizesPages = self.authorizePages
         request.historyFolder = self.historyDir
         request.compare = CompareRun.texts
-        do {
-            try await ControllerRun(request).run()
-        } catch let error as KubernetesError {
-            Terminal.writeError("berth: cannot access the cluster: \(error)\n")
-            throw ExitCode(ExitStatus.unavailable.rawValue)
-        } catch let error as ListeningError {
-            Terminal.writeError("berth: cannot listen on \(error)\n")
-            throw ExitCode(ExitStatus.unavailable.rawValue)
-        } catch let error as InputError {
-            Terminal.writeError("berth: \(error)\n")
-            throw ExitCode(ExitStatus.badInput.rawValue)
-        }
+        try await self.serve { try await ControllerRun(request).run() }
     }
 }

@@ -111,8 +111,7 @@ package struct ControllerRun {
         if let address = self.request.webhookListen.flatMap(ListenAddress.init) {
             services += try AdmissionWebhook(gate: settings.placementGate).services(
                 host: address.host, port: address.port, namespace: self.options(access, buying).leaseNamespace,
-                client: client
-            ) { journal.log(.warning, "webhook certificate not published; new pods may get no gate", [("error", $0)]) }
+                client: client, onProblem: journal.warnOfUnpublishedCertificate)
         }
         if let comparison { services.append(comparison.keeper) }
         if let feed { services.append(feed) }

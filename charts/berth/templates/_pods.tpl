@@ -43,6 +43,29 @@ override `image.tag`, and `--reuse-values` would keep the old image under a new 
 {{- toYaml $context }}
 {{- end }}
 
+{{- /* Where and as whom the pods beside the controller run. The pod affinity of the values is only for the controller. */}}
+{{- define "berth.helperPodSpec" -}}
+{{- with .Values.imagePullSecrets }}
+imagePullSecrets:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with (include "berth.affinity" . | fromJson).nodeAffinity }}
+affinity:
+  nodeAffinity:
+    {{- toYaml . | nindent 4 }}
+{{- end }}
+securityContext:
+  {{- include "berth.podSecurityContext" . | nindent 2 }}
+{{- end }}
+
 {{- /*
 "true" if Helm will run the hooks. `helm template` has no cluster to look up, and kubectl would start a printed hook at once. Whoever may grant the
 controller's role may list namespaces.

@@ -90,25 +90,7 @@ spec:
     spec:
       restartPolicy: Never
       serviceAccountName: berth-cleanup
-      {{- with .Values.imagePullSecrets }}
-      imagePullSecrets:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with (include "berth.affinity" . | fromJson).nodeAffinity }}
-      affinity:
-        nodeAffinity:
-          {{- toYaml . | nindent 10 }}
-      {{- end }}
-      securityContext:
-        {{- include "berth.podSecurityContext" . | nindent 8 }}
+      {{- include "berth.helperPodSpec" . | trim | nindent 6 }}
       containers:
         - name: cleanup
           image: {{ include "berth.image" . | quote }}

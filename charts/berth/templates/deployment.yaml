@@ -68,6 +68,7 @@ spec:
             {{- end }}
             {{- end }}
             {{- if eq (include "berth.gating" .) "webhook" }}
+            {{- /* Also beside berth-webhook, so that turning the history off lets no pod pass. */}}
             # The kubelet's port, because the firewalls of managed control planes let it through.
             - --webhook-listen=:10250
             {{- end }}

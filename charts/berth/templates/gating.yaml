@@ -10,7 +10,7 @@
 {{- $rules = append $rules (dict "name" "pack-gpus" "condition" "is-not-of-a-daemon-set" "namespaces" .Values.packNamespaces "excluded" .Values.packExcludedNamespaces) }}
 {{- end }}
 {{- if eq $gating "webhook" }}
-# The controller's replicas add their certificate authorities as caBundle.
+# The pods that serve the webhook add their certificate authorities as caBundle.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
@@ -25,7 +25,7 @@ webhooks:
     sideEffects: None
     admissionReviewVersions: [v1]
     clientConfig:
-      service: {namespace: {{ $.Release.Namespace | quote }}, name: berth, port: 9443}
+      service: {namespace: {{ $.Release.Namespace | quote }}, name: {{ include "berth.webhookService" $ }}, port: 9443}
     rules:
       - apiGroups: [""]
         apiVersions: [v1]

@@ -1,16 +1,23 @@
 {{- if .Values.networkPolicy }}
+{{- range $pods := list "berth" (include "berth.webhookService" .) | compact | uniq }}
+{{- with $ }}
+---
 # In: the extender's port from where kube-scheduler runs, the pages from inside the cluster. Out: the API server and DNS.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: berth
+  name: {{ eq $pods "berth" | ternary "berth" "berth-webhook-pods" }}
   namespace: {{ .Release.Namespace }}
 spec:
   podSelector:
     matchLabels:
-      app.kubernetes.io/name: berth
+      app.kubernetes.io/name: {{ $pods }}
   policyTypes: [Ingress, Egress]
   ingress:
+    {{- if eq $pods "berth-webhook" }}
+    - ports:
+        - port: 10250
+    {{- else }}
     - from:
         - namespaceSelector:
             matchLabels:
@@ -22,6 +29,7 @@ spec:
         - namespaceSelector: {}
       ports:
         - port: 8080
+    {{- end }}
   egress:
     - ports:
         {{- /* `helm upgrade --reuse-values` from a release without this value brings none. */}}
@@ -71,4 +79,6 @@ spec:
       ports:
         - port: 80
     {{- end }}
+{{- end }}
+{{- end }}
 {{- end }}

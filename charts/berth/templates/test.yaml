@@ -13,26 +13,8 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation
 spec:
   restartPolicy: Never
-  {{- with .Values.imagePullSecrets }}
-  imagePullSecrets:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with .Values.nodeSelector }}
-  nodeSelector:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with .Values.tolerations }}
-  tolerations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
   serviceAccountName: berth
-  {{- with (include "berth.affinity" . | fromJson).nodeAffinity }}
-  affinity:
-    nodeAffinity:
-      {{- toYaml . | nindent 6 }}
-  {{- end }}
-  securityContext:
-    {{- include "berth.podSecurityContext" . | nindent 4 }}
+  {{- include "berth.helperPodSpec" . | trim | nindent 2 }}
   containers:
     - name: check
       image: {{ include "berth.image" . | quote }}

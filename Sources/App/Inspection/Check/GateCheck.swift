@@ -66,7 +66,7 @@ struct GateCheck {
         case (false, false):
             let cause =
                 rule.isWebhook
-                ? "let the API server reach port 10250 of the controller, and search its log for \"webhook\""
+                ? "let the API server reach port 10250 of Berth's pods, and search their logs for \"webhook\""
                 : "make the policy berth-\(rule.name) add the configuration's placementGate"
             return .init(
                 "GateNotAdded", "\(subject) does not get \(gate), so Berth does not place it",
