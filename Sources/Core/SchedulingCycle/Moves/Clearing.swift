@@ -41,27 +41,39 @@ struct Clearing {
                 }.map { ($1, self.price(of: part, from: $1, offers)?.cost) }
             }
             guard let best = domains.indices.min(by: { domains[$0].cost ?? .max < domains[$1].cost ?? .max }),
-                let count = self.price(of: part, from: domains[best].offers, offers)?.offerCount
+                let taken = self.price(of: part, from: domains[best].offers, offers)?.offers
             else { return nil }
-            for offer in domains[best].offers.prefix(count) {
+            for offer in taken {
                 self.nodes.append(offers[offer].node)
                 self.jobs.formUnion(offers[offer].jobs)
             }
-            domains[best].offers.removeFirst(count)
+            domains[best].offers.removeAll(where: Set(taken).contains)
             domains[best].cost = self.price(of: part, from: domains[best].offers, offers)?.cost
         }
     }
 
-    /// How many of a domain's offers the part needs, and how many further devices move. Nil if the offers are too few.
-    private func price(of part: Part, from domain: [Int], _ offers: [Offer]) -> (offerCount: Int, cost: Int)? {
-        var (left, moved) = (part.podCount, Set<Int>())
-        for (index, offer) in domain.enumerated() {
-            moved.formUnion(offers[offer].jobs)
-            left -= offers[offer].podCount
-            if left <= 0 {
-                return (index + 1, moved.reduce(0) { $0 + (self.jobs.contains($1) ? 0 : self.sizeByJob[$1]) })
-            }
+    /// The offers of a domain that the part takes, and how many further devices move. Nil if the offers are too few.
+    private func price(of part: Part, from domain: [Int], _ offers: [Offer]) -> (offers: [Int], cost: Int)? {
+        var (surplus, count, moved) = (-part.podCount, 0, Set<Int>())
+        // The last job may free more nodes than are missing.
+        while count < domain.count, surplus < 0 || offers[domain[count]].jobs.allSatisfy(moved.contains) {
+            moved.formUnion(offers[domain[count]].jobs)
+            surplus += offers[domain[count]].podCount
+            count += 1
+            if surplus >= 0, moved.isEmpty { break }
         }
-        return nil
+        guard surplus >= 0 else { return nil }
+        var taken: [Int] = Array(domain[..<count])
+        // These nodes may spare other jobs their move.
+        let candidates: Set<Int> = surplus > 0 ? moved.subtracting(self.jobs) : []
+        for job in candidates.sorted(by: { (self.sizeByJob[$1], $0) < (self.sizeByJob[$0], $1) }) {
+            let lost: Int = taken.reduce(0) { $0 + (offers[$1].jobs.contains(job) ? offers[$1].podCount : 0) }
+            guard lost <= surplus else { continue }
+            taken.removeAll { offers[$0].jobs.contains(job) }
+            surplus -= lost
+        }
+        while let last = taken.last, offers[last].podCount <= surplus { surplus -= offers[taken.removeLast()].podCount }
+        let jobs: Set<Int> = Set(taken.flatMap { offers[$0].jobs })
+        return (taken, jobs.reduce(0) { $0 + (self.jobs.contains($1) ? 0 : self.sizeByJob[$1]) })
     }
 }
