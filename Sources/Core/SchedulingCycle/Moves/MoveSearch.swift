@@ -54,7 +54,8 @@ package struct MoveSearch {
     package mutating func move(for gang: PodGroupKey, mayGo: ([PodState]) -> Bool) -> GangMove? {
         guard let need = self.need(of: gang) else { return nil }
         let (offers, jobs) = self.offers(for: need, mayGo: mayGo)
-        let sizes = jobs.map(self.thousandths(of:))
+        let pods: [PodState] = self.snapshot.pods
+        let sizes: [Int] = jobs.map { job in job.reduce(0) { $0 + pods[$1].deviceThousandths } }
         let outer = self.requiredAxis(of: need).map { self.state.domainNumbers($0) }
         for parts in jobs.isEmpty ? [] : self.layouts(of: need) {
             guard let clearing = Clearing(parts, within: outer, offers: offers, sizeByJob: sizes) else { continue }
@@ -121,9 +122,8 @@ package struct MoveSearch {
         var layouts: [[Clearing.Part]] = []
         if let racks = need.racks {
             var mostDevices = 0
-            self.state.suitableNodes(of: need.worker).forEach {
-                mostDevices = max(mostDevices, self.state.deviceCounts(on: $0).all)
-            }
+            let (suitable, state) = (self.state.suitableNodes(of: need.worker), self.state)
+            suitable.forEach { mostDevices = max(mostDevices, state.deviceCounts(on: $0).all) }
             let perRack = racks.size * max(1, mostDevices / pods[need.worker].deviceCount)
             let count = (need.workerCount + perRack - 1) / perRack
             layouts.append(
@@ -150,30 +150,32 @@ package struct MoveSearch {
         let start = self.state.checkpoint
         defer { self.state.rollback(to: start) }
         for pod in need.pods { self.state.release(pod) }
-        let size = self.snapshot.pods[need.worker].deviceCount
+        var nodes = self.state.suitableNodes(of: need.worker)
+        nodes.formIntersection(need.open)
+        // Each call through `self` in the loops would copy the whole state.
+        let (state, pods, groups) = (self.state, self.snapshot.pods, self.state.groups)
+        let size = pods[need.worker].deviceCount
         var idleCount = 0
-        need.open.forEach { idleCount += self.state.deviceCounts(on: $0).idle }
+        need.open.forEach { idleCount += state.deviceCounts(on: $0).idle }
         guard size > 0, need.workerCount > 0, idleCount >= size * need.workerCount else { return ([], []) }
         var (offers, jobs) = ([Clearing.Offer](), [[Int]]())
         // -1 for a pod that stays.
-        var jobByPod = [Int?](repeating: nil, count: self.snapshot.pods.count)
-        var nodes = self.state.suitableNodes(of: need.worker)
-        nodes.formIntersection(need.open)
+        var jobByPod = [Int?](repeating: nil, count: pods.count)
         let limit = self.thousandths(of: need.pods)
         nodes.forEach { node in
-            let (idle, all) = self.state.deviceCounts(on: node)
+            let (idle, all) = state.deviceCounts(on: node)
             var (freed, movable) = (idle, [Int]())
-            for pod in self.state.pods(on: node) where self.snapshot.pods[pod].deviceCount > 0 {
+            for pod in state.pods(on: node) where pods[pod].deviceCount > 0 {
                 if jobByPod[pod] == nil {
-                    let top = self.state.groups.topGroupByPod[pod]
-                    let job = top < 0 ? [pod] : self.state.groups.pods(below: top)
+                    let top = groups.topGroupByPod[pod]
+                    let job = top < 0 ? [pod] : groups.pods(below: top)
                     let goes =
-                        self.isMovable(job, for: need, ofSize: limit) && mayGo(job.map { self.snapshot.pods[$0] })
+                        self.isMovable(job, for: need, ofSize: limit) && mayGo(job.map { pods[$0] })
                     for member in job { jobByPod[member] = goes ? jobs.count : -1 }
                     if goes { jobs.append(job) }
                 }
                 guard let job = jobByPod[pod], job >= 0 else { continue }
-                freed = min(all, freed + self.snapshot.pods[pod].deviceCount)
+                freed = min(all, freed + pods[pod].deviceCount)
                 if !movable.contains(job) { movable.append(job) }
             }
             if idle >= size { offers.append(Clearing.Offer(node: node, podCount: idle / size, jobs: [])) }
@@ -191,7 +193,7 @@ package struct MoveSearch {
                 && !rules.isPreemptedRepeatedly(pods[$0])
                 && pods[$0].runTime.expectedEnd(atSeconds: rules.now) ?? .max > rules.now + Self.lastSeconds
         }
-        let size = self.thousandths(of: job)
+        let size = job.reduce(0) { $0 + pods[$1].deviceThousandths }
         return runs && (size < limit || size == limit && self.state.isSpread(job, over: need.racks))
     }
 
@@ -220,9 +222,8 @@ package struct MoveSearch {
         guard placed.count >= need.before?.placedCount ?? 1,
             need.before == nil || !state.isSpread(placed, over: need.racks)
         else { return nil }
-        let moved = jobs.sorted { self.thousandths(of: $0) > self.thousandths(of: $1) }.filter {
-            !self.restore($0, in: &state)
-        }
+        let largestFirst: [[Int]] = zip(jobs, jobs.map(self.thousandths(of:))).sorted { $0.1 > $1.1 }.map(\.0)
+        let moved = largestFirst.filter { !self.restore($0, in: &state) }
         guard moved.count == jobs.count else { return self.trial(need, on: nodes, moving: moved, limit: limit) }
         guard self.thousandths(of: Array(moved.joined())) <= limit, self.rehouse(moved, for: need, in: &state) else {
             return nil
