@@ -65,4 +65,30 @@ struct CliqueTests {
                 .contains(
                     "with moves"))
     }
+
+    @Test("the plan advises a gang for which pods move to wait")
+    func waitsForMoves() {
+        let objects =
+            Self.fleet(free: [3, 1], annotations: "berth.dev/checkpoint-every: 30m")
+            + [Self.gang(of: 4, annotations: "berth.dev/topology-required: nvlink")]
+        let table = SmallPlan(objects, atSeconds: 1000).table
+        #expect(table.contains("fix: wait while Berth moves 1 pod out of its way"), "\(table)")
+    }
+
+    @Test("the plan lets a moved job rest for four hours", arguments: [(3, false), (5, true)])
+    func rest(hours: Int64, moves: Bool) {
+        let annotations = "berth.dev/checkpoint-every: 30m, berth.dev/follows-move: 'true'"
+        let fleet = Self.fleet(free: [3, 1], annotations: annotations).map {
+            $0.replacing(
+                "annotations: {", with: "namespace: default, creationTimestamp: '1970-01-02T00:00:00Z', annotations: {")
+        }
+        let table = SmallPlan(fleet + [Self.gang(of: 4)], atSeconds: 86_400 + hours * 3600).table
+        #expect(table.contains("with moves") == moves, "\(table)")
+    }
+
+    @Test("the plan names the cliques of a gang that has several")
+    func namesCliques() {
+        let table = SmallPlan(Self.fleet(free: [4, 4]) + [Self.gang(of: 6)]).table
+        #expect(table.contains("2 NVLink domains: c0.1 and c1.1"), "\(table)")
+    }
 }

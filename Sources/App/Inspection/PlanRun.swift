@@ -218,7 +218,7 @@ package struct PlanRun: Sendable {
         do throws(RefusedPlan) {
             let facts = LoopFacts(
                 records: records, refusals: objects.compactMap(KubeletRefusal.init),
-                stranded: Self.strandedPods(objects, cluster.snapshot),
+                stranded: Self.strandedPods(objects, cluster.snapshot), moved: Self.movedPods(objects),
                 foreign: snapshot.foreignPods(among: objects, settings),
                 allowedOnSpot: found.isEmpty ? [] : Set(snapshot.pods.lazy.filter { $0.node == nil }.map(\.key)))
             func plan(_ snapshot: ClusterSnapshot) throws(RefusedPlan) -> PublishedPlan {
@@ -303,12 +303,21 @@ package struct PlanRun: Sendable {
         return Dictionary(pods.map { (PodKey(namespace: $0.key.namespace, name: $0.key.name), $0) }) { $1 }
     }
 
+    /// The successors of pods that Berth has moved.
+    private static func movedPods(_ objects: [ManifestObject]) -> Set<PodKey> {
+        let pods = objects.lazy.filter {
+            $0.kind == "Pod" && $0.value["metadata"]?["annotations"]?[PlacementMarks.followsMove] != nil
+        }
+        return Set(pods.map { PodKey(namespace: $0.key.namespace, name: $0.key.name) })
+    }
+
     /// What the controller's loop would know besides the snapshot.
     private struct LoopFacts {
         let records: ExportedRecords
         let refusals: [KubeletRefusal]
         /// See `strandedPods`.
         let stranded: [PodKey: ManifestObject]
+        let moved: Set<PodKey>
         /// See `ControlLoopConfiguration.foreignPods`.
         let foreign: [ObservedPod]
         /// The pods for which the controller can buy nothing else. It does not know the pools that a plan finds.
@@ -335,9 +344,12 @@ package struct PlanRun: Sendable {
         if self.request.explain != nil { configuration.planner.fixStepLimit = .max }
         var loop = ControlLoop(configuration: configuration)
         let reader = ObservedPodReader(configuration: settings)
-        let pods = snapshot.pods.map { state in
-            facts.stranded[state.key].map { reader.observed($0, state) }
+        let pods = snapshot.pods.map { state -> ObservedPod in
+            var pod: ObservedPod =
+                facts.stranded[state.key].map { reader.observed($0, state) }
                 ?? ObservedPod(state: state, uid: "", version: 0, mechanism: .scheduler)
+            pod.followsMove = facts.moved.contains(state.key)
+            return pod
         }
         let cluster = ObservedCluster(
             nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology,

@@ -58,7 +58,7 @@ extension PlanReport {
         case .bound(let node):
             pod.isTerminating
                 ? "Terminating on \(node). It holds its resources until it has ended"
-                : "Already bound to \(node)"
+                : self.moveText(of: pod.key).map { "Still on \(node). \($0)" } ?? "Already bound to \(node)"
         case .awaitingMembers: "Held back for a moment, because further members of its gang are being created"
         case .gatedElsewhere(let gate):
             "Not planned: it waits for the scheduling gate \(gate), which Berth does not remove"
@@ -118,7 +118,9 @@ extension PlanReport {
             lines += ["", "\(style.good("Planned on a node that is starting")): \(node)"]
         } else if let node = self.newNodes[pending.pod] {
             lines += ["", "\(style.good("Planned on a new node")): \(node)"]
-        } else if self.blockedGuarantee(of: pending) != nil, let advice = self.wayOut(of: pending) {
+        } else if self.blockedGuarantee(of: pending) != nil || self.moveText(for: pending.group) != nil,
+            let advice = self.wayOut(of: pending)
+        {
             lines += ["", style.good("Fix"), "  \(advice)"]
         } else if self.needsOnlyToWait(pending) {
             lines += ["", "Nothing to do: it starts when its turn comes"]

@@ -13,7 +13,7 @@ extension PlanReport {
         for equals in gangs.grouped(by: self.likeness) {
             let first = equals[0]
             if equals.count == 1 {
-                lines.append("  " + self.headline(of: first.group, style))
+                lines.append("  " + self.headline(of: first, style))
                 lines += self.memberLines(first.members)
             } else {
                 lines += self.lines(ofEqual: equals, style)
@@ -65,8 +65,17 @@ extension PlanReport {
         return ["  \(names): each " + self.facts(of: first.group, place: nil, style)] + columns.lines(indentation: 4)
     }
 
-    private func headline(of group: GroupPlacement, _ style: TableStyle) -> String {
-        style.heading(group.group.description) + ": " + self.facts(of: group, place: self.place(of: group), style)
+    private func headline(of gang: PlacedGang, _ style: TableStyle) -> String {
+        let places: [String] = [self.place(of: gang.group), self.cliques(of: gang)].compactMap(\.self)
+        return style.heading(gang.group.group.description) + ": "
+            + self.facts(of: gang.group, place: places.isEmpty ? nil : places.joined(separator: "; "), style)
+    }
+
+    /// For example `over 2 NVLink domains: a.1 and b.1`. Nil unless the plan places the whole gang in several.
+    private func cliques(of gang: PlacedGang) -> String? {
+        let names: [String] = Set(gang.members.compactMap { self.node($0.node)?.nvlinkDomain }).sorted()
+        guard names.count > 1, gang.members.count == gang.group.placedCount else { return nil }
+        return "over \(names.count) NVLink domains: \(AmountText.list(names))"
     }
 
     private func facts(of group: GroupPlacement, place: String?, _ style: TableStyle) -> String {

@@ -4,6 +4,21 @@ import SchedulingModel
 extension PlanReport {
     private static let listedMoveLimit: Int = 16
 
+    /// For example `Berth moves 2 pods`. Nil if it moves none for the gang.
+    func moveText(for gang: PodGroupKey?) -> String? {
+        self.gangMoves.first { $0.gang == gang }.map { "Berth moves \(AmountText.count($0.steps.count, "pod"))" }
+    }
+
+    /// For example `Berth moves it to n2, for gang ml/train`. Nil if the pod stays.
+    func moveText(of pod: PodKey) -> String? {
+        for move in self.gangMoves {
+            guard let step = move.steps.first(where: { $0.pod == pod }) else { continue }
+            let isHidden: Bool = self.isConfined && move.gang.namespace != pod.namespace
+            return "Berth moves it to \(step.to), for " + (isHidden ? "a gang" : "gang \(move.gang)")
+        }
+        return nil
+    }
+
     func moveSection(_ style: TableStyle) -> [String] {
         guard !self.gangMoves.isEmpty else { return [] }
         return [style.heading("Moves")]

@@ -74,6 +74,7 @@ extension PlanReport {
 
     /// - Parameter now: Nil for a text that is read later.
     private func startText(of entry: QueueEntry, atSeconds now: Int64?) -> String {
+        if let move = self.moveText(for: entry.group) { return "after \(move)" }
         let start = self.start(of: entry)
         let text = WaitText.start(start, likelySeconds: entry.likelySeconds, atSeconds: now)
         if case .unknown = start { return text }

@@ -39,8 +39,9 @@ extension PlanReport {
             return "wait until node \(node) is ready; it is still starting"
         }
         let fix: String? = self.needsOnlyToWait(pending) ? nil : self.reasons.fixMessage(pending)
-        guard let blocked = self.blockedGuarantee(of: pending) else { return fix }
-        return blocked.advice + (fix.map { "; or \($0)" } ?? "")
+        let move: String? = self.moveText(for: pending.group).map { "wait while \($0) out of its way" }
+        guard let first = move ?? self.blockedGuarantee(of: pending)?.advice else { return fix }
+        return first + (fix.map { "; or \($0)" } ?? "")
     }
 
     /// Whether the pod waits for its turn, and nothing short of more nodes would start it sooner.
