@@ -76,7 +76,9 @@ struct ClosenessReplayTests {
 
     @Test(
         "a bad list of nodes is refused with its column",
-        arguments: [("b,x,8", "gpus"), ("a,y,4", "domain"), ("b c,x,4", "node")])
+        arguments: [
+            ("b,x,8", "gpus"), ("a,y,4", "domain"), ("b c,x,4", "node"), ("b,<none>,4", "domain"), ("b,x", "2 fields"),
+        ])
     func refusals(row: String, column: String) {
         let error = #expect(throws: TraceError.self) {
             try NodeList(file: "nodes", text: "node,domain,gpus\na,x,4\n\(row)\n")

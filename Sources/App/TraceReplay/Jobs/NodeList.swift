@@ -12,7 +12,7 @@ package struct NodeList: Sendable {
 
     /// A row may be repeated, as in files that overlap.
     package init(file: String, text: String) throws(TraceError) {
-        let tables = try TraceTable.all(file: file, text: text, isData: { $0.cells.count > 2 }) { cells in
+        let tables = try TraceTable.all(file: file, text: text, isData: { $0.cells.count > 1 }) { cells in
             cells.count { ["node", "domain", "gpus"].contains($0.lowercased()) } >= 2
         }.tables
         var (numbers, domainByName) = ([String: Int](), [String: String]())
@@ -30,10 +30,10 @@ package struct NodeList: Sendable {
                         in: "node", row: row, found: "'\(name.prefix(80))'", expected: "a name or number without spaces"
                     )
                 }
-                guard !domain.isEmpty, domainByName[name] ?? domain == domain else {
+                guard !domain.isEmpty, domain != "<none>", domainByName[name] ?? domain == domain else {
                     throw table.error(
                         in: "domain", row: row, found: "'\(domain.prefix(80))'",
-                        expected: "one rack or clique for each node")
+                        expected: "one rack or clique for the node \(name.prefix(80))")
                 }
                 guard domainByName.updateValue(domain, forKey: name) == nil else { continue }
                 let number = numbers[domain] ?? numbers.count
