@@ -13,14 +13,14 @@ struct ServicesReport {
     private static let readinessTitles: [String] = ["READY", "DARK, MIN/DAY", "BY MOVES", "MOVES"]
 
     var table: String {
-        var cost = "The machines cost \(NumberText.number(self.figures.usd, 0)) USD"
+        var cost = "The machines cost \(NumberText.number(self.figures.usd, self.figures.usd < 10 ? 2 : 0)) USD"
         if let usd = self.withoutSpot?.usd, usd > 0 {
             cost += ", \(NumberText.percent(self.figures.usd / usd)) of the bill without spot"
         }
         if let ready = self.withoutSpot?.total.readyShare, abs(ready - self.figures.total.readyShare) > 0.05 {
             let shares = [self.figures.total.readyShare, ready].map { NumberText.percent($0) }
             cost +=
-                ". The two serve different loads: \(shares[0]) and \(shares[1]) were ready. A limit such as maxUSDPerHour can cause that"
+                ". The two serve different loads: \(shares[0]) and \(shares[1]) were ready. Reclaims cause that, or a limit such as maxUSDPerHour"
         }
         let replays = [("as configured", self.figures)] + (self.withoutSpot.map { [("without spot", $0)] } ?? [])
         let bills = replays.map { name, figures in
