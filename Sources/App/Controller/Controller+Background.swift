@@ -25,9 +25,12 @@ struct BackgroundJob {
 /// Runs the slow work that the loop asks for, and passes the results back. Placements go on meanwhile.
 extension Controller {
     func startBackgroundWork() {
-        if self.loop.read({ $0.wantsAnalysis }) { self.start(.analysis) }
-        if !self.loop.read({ $0.isAnalysisRoutine }) { self.jobs[.analysis]?.routinePause?.cancel() }
-        if self.loop.read({ $0.wantsFillPlan }) { self.start(.fillPlan) }
+        let (wantsAnalysis, isRoutine, wantsFillPlan): (Bool, Bool, Bool) = self.loop.read {
+            ($0.wantsAnalysis, $0.isAnalysisRoutine, $0.wantsFillPlan)
+        }
+        if wantsAnalysis { self.start(.analysis) }
+        if !isRoutine { self.jobs[.analysis]?.routinePause?.cancel() }
+        if wantsFillPlan { self.start(.fillPlan) }
     }
 
     /// Lets the analyses run without pauses for a while, so that an interrupted node's replacement is bought in time.

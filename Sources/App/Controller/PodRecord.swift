@@ -38,21 +38,22 @@ struct PodRecord {
     /// The starts and ends in these events, for pods that use GPUs or whose node Berth chooses. Call it before the loop
     /// handles the events.
     static func all(in events: [Event], _ loop: ControlLoop) -> [PodRecord] {
-        events.flatMap { event -> [PodRecord] in
+        var records: [PodRecord?] = []
+        // A closure would copy the whole loop.
+        for event in events {
             switch event {
             case .podChanged(let pod):
                 let known = loop.pod(pod.state.key)
                 let isSame = known?.uid == pod.uid
                 // A re-created pod with the same name may be seen before the end of the old one.
-                let ended = isSame ? nil : known.flatMap { Self(of: $0, loop, hasEnded: true) }
-                let started = isSame && known?.state.node != nil ? nil : Self(of: pod, loop)
-                return [ended, started].compactMap(\.self)
+                if !isSame, let known { records.append(Self(of: known, loop, hasEnded: true)) }
+                if !isSame || known?.state.node == nil { records.append(Self(of: pod, loop)) }
             case .podRemoved(let key, let uid):
-                guard let pod = loop.pod(key), pod.uid == uid else { return [] }
-                return [Self(of: pod, loop, hasEnded: true)].compactMap(\.self)
-            default: return []
+                if let pod = loop.pod(key), pod.uid == uid { records.append(Self(of: pod, loop, hasEnded: true)) }
+            default: break
             }
         }
+        return records.compactMap(\.self)
     }
 
     /// Nil for a pod without a node, and for one that neither uses GPUs nor was placed by Berth.

@@ -17,7 +17,11 @@ package enum SHA256Digest {
 
     /// Lower-case hexadecimal.
     package static func hex(_ bytes: [UInt8]) -> String {
-        let digits = Array("0123456789abcdef")
-        return String(bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] })
+        let digits: [UInt8] = Array("0123456789abcdef".utf8)
+        let text: [UInt8] = (0..<2 * bytes.count).map { index in
+            let byte: UInt8 = bytes[index / 2]
+            return digits[Int(index.isMultiple(of: 2) ? byte >> 4 : byte & 15)]
+        }
+        return String(decoding: text, as: UTF8.self)
     }
 }

@@ -75,7 +75,8 @@ extension ControlLoop {
     /// - Parameter delayed: Assignments that are not carried out yet, and whose nodes are kept.
     private mutating func preempt(_ plan: Plan, delayed: [Assignment], _ now: Instant) {
         guard self.configuration.writesNominations else { return }
-        let own: [Preemption] = plan.preemptions.filter(self.isCarriedOutByBerth)
+        // The closure would copy the whole loop.
+        let own: [Preemption] = plan.preemptions.isEmpty ? [] : plan.preemptions.filter(self.isCarriedOutByBerth)
         let (bindings, reserved) = self.admitBorrowers(
             on: plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.places))
         for (pod, node) in bindings {

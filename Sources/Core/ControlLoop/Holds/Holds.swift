@@ -211,7 +211,9 @@ struct Holds: Sendable {
             self.launchEnds[launch.claim.token] = .max
         }
         self.replacements.formUnion(view.launches.busy.filter { $0.claim.replaces != nil }.map(\.claim.token))
-        self.replacements = self.replacements.filter { view.launches[$0].map(view.awaitsMove) ?? false }
+        for token in self.replacements where view.launches[token].map(view.awaitsMove) != true {
+            self.replacements.remove(token)
+        }
         for (token, end) in self.launchEnds where view.launches[token]?.claim.expectsMachines != true {
             self.launchEnds[token] = end > view.now ? min(end, view.now + Self.launchMillis) : nil
         }

@@ -20,7 +20,7 @@ public final class IncrementalImporter {
     var resolver: TopologyResolver
     private let health: HealthImport
     private(set) var declaredTopology = DeclaredTopology()
-    private var mustReadDeclaredTopology = false
+    private var mustReadDeclaredTopology = true
     /// See `NodeImport.requiredDrivers`.
     private var requiredDrivers: [String] = []
     private var mustReadDrivers: Bool = false
@@ -236,6 +236,7 @@ public final class IncrementalImporter {
     private func importNodes(_ changes: inout ClusterChanges) {
         var names = self.staleNodes
         self.staleNodes = []
+        let hasNewDeclarations: Bool = self.mustReadDeclaredTopology
         let mustCountAllNodes = self.readDeclaredTopology()
         if self.readRequiredDrivers() || mustCountAllNodes { names.formUnion(self.objects.nodeNames) }
         let deviceRevision = self.devices.revision
@@ -251,7 +252,7 @@ public final class IncrementalImporter {
                 self.countFeatures(Set(node.declaredFeatures), labels: node.metadata.labels, by: 1)
             }
         }
-        let topology = self.resolver.topology
+        let topology = names.isEmpty && !hasNewDeclarations ? self.topology : self.resolver.topology
         if mustCountAllNodes { for gang in self.gangs.values { self.markStale(gang) } }
         if topology != self.topology {
             self.topology = topology
