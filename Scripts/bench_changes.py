@@ -76,7 +76,8 @@ def daemons_on(names: list[str]) -> tuple[list[Object], list[Object]]:
 class Run:
     """One controller in one cluster."""
 
-    def __init__(self, berth: str, node_count: int, folder: pathlib.Path) -> None:
+    def __init__(self, berth: str, node_count: int, folder: pathlib.Path, keeps_events_apart: bool = False) -> None:
+        self.keeps_events_apart = keeps_events_apart
         self.nodes = [production.with_nvlink_domain(node(index)) for index in range(node_count)]
         names = [one["metadata"]["name"] for one in self.nodes]
         self.daemon_sets, daemons = daemons_on(names)
@@ -97,7 +98,13 @@ class Run:
         self.server = CannedServer(items, folder / "kubeconfig")
         self.controller = Controller(berth, folder / "kubeconfig")
 
+    def finish_import(self) -> None:
+        """Otherwise chance decides which events share an import and a cycle."""
+        if self.keeps_events_apart:
+            wait_until_quiet([self.controller.process], cores=0.1, seconds=1)
+
     def start(self, pods: list[Object]) -> None:
+        self.finish_import()
         for one in pods:
             self.server.put(one | {"status": {"phase": "Pending"}})
         try:
@@ -106,6 +113,7 @@ class Run:
             sys.exit(f"the pod {pods[0]['metadata']['name']} was not bound within 120 s; is the cluster full?")
         # A kubelet is never so quick that the start arrives with the binding.
         time.sleep(0.05)
+        self.finish_import()
         for one in started(bound):
             self.server.put(one)
 

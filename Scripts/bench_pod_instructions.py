@@ -2,7 +2,8 @@
 """Counts the controller's instructions for one change, in a cluster and in one of ten times its size.
 
 The clusters and changes are those of bench_changes.py. callgrind counts the imports and their cycles, from the first
-event to the pod's start. The median of some changes is taken. Fails if a count grows with the cluster.
+event to the pod's start. Each event gets its own import. The median of some changes is taken.
+Fails if a count grows with the cluster.
 """
 import argparse
 import pathlib
@@ -40,7 +41,7 @@ def counting_program(berth: str, folder: pathlib.Path) -> str:
 
 
 def count(berth: str, change: str, node_count: int, folder: pathlib.Path) -> float:
-    run = Run(counting_program(berth, folder), node_count, folder)
+    run = Run(counting_program(berth, folder), node_count, folder, keeps_events_apart=True)
     process = run.controller.process
 
     def make_change(number: int, option: str) -> None:
