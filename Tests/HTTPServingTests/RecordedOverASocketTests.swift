@@ -130,9 +130,12 @@ struct RecordedOverASocketTests {
         #expect(Self.withoutProgress(ours) == Self.withoutProgress(events), "\(entry["name"]?.string ?? "")")
     }
 
-    /// Removes progress bookmarks, because they depend on when a watch is read.
+    /// Removes progress bookmarks and the ages in tables, because they depend on when a watch is read.
     private static func withoutProgress(_ events: [JSONTree]) -> [JSONTree] {
-        events.filter { $0["type"] != "BOOKMARK" || $0["object"]?["metadata"]?["annotations"] != nil }
+        events.filter { $0["type"] != "BOOKMARK" || $0["object"]?["metadata"]?["annotations"] != nil }.map { event in
+            guard event["object"]?["kind"] == "Table" else { return event }
+            return JSONTree(parsing: event.text.replacing(/"(\d+m)?\d+[sm]"/, with: #""age""#)) ?? event
+        }
     }
 
     private static func request(_ request: JSONTree, _ variables: [String: String]) -> HTTPRequest {
