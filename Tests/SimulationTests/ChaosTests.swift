@@ -73,6 +73,7 @@ struct ChaosTests {
             (7_000_639, "a shared claim whose devices were gone was planned on another node"),
             (7_000_778, "a lost machine did not count, although Berth could not know of the loss: the auditor"),
             (1_798_600_000_730, "the successor of a machine without a claim was credited to another launch"),
+            (1_798_699_225_020, "the run ended before the day for which a replica stays off spot: the simulation"),
             (1_798_620_000_182, "a former leader closed the claim of a new order, whose machine was then forgotten"),
         ])
     func onceFailed(seed: UInt64, why: String) {

@@ -172,6 +172,12 @@ struct ChaosWorld {
             {
                 extraMillis = max(extraMillis, 86_400_000)
             }
+            // A replica stays off spot for a day after a reclaim, and Berth looks at its node once an hour.
+            if self.now > self.options.chaosMillis + self.options.quietMillis,
+                self.replicas.contains(where: { $0.loop.published?.anchors.isEmpty == false })
+            {
+                extraMillis = max(extraMillis, 25 * 3_600_000)
+            }
             if self.now > self.options.chaosMillis + self.options.quietMillis + extraMillis {
                 return
                     "no fixed point: \(self.options.quietMillis / 1000) s after the last fault there is still \(next.step)"
