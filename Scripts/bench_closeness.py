@@ -76,7 +76,8 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("berth", type=pathlib.Path, help="an optimised executable")
     parser.add_argument("lists", type=pathlib.Path, help="the folder of the job lists")
-    parser.add_argument("--seeds", type=int, default=3)
+    parser.add_argument("--seeds", type=int, nargs=3, default=[3, 3, 3], metavar=("HELIOS", "ITP", "PHILLY"),
+                        help="how many shuffles of each list are replayed")
     parser.add_argument("--fleets", nargs="+", choices=list(FLEETS), default=list(FLEETS))
     options = parser.parse_args()
     traces = [options.lists / f"{name}.csv.gz" for name in ("helios", "itp", "philly")]
@@ -84,7 +85,7 @@ def main() -> None:
           "| in the fewest racks, % | restarts in 100 jobs |\n|---|---|--:|--:|--:|--:|--:|")
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
         rows = {(fleet, title): [pool.submit(replay, options.berth, fleet, trace, seed + 1, settings)
-                                 for seed in range(options.seeds) for trace in traces]
+                                 for trace, count in zip(traces, options.seeds, strict=True) for seed in range(count)]
                 for fleet in options.fleets
                 for title, settings in (("default", "queue: {}"), ("`moves: never`", "queue: {moves: never}"))}
         for (fleet, title), runs in rows.items():
