@@ -98,13 +98,13 @@ class Run:
         self.server = CannedServer(items, folder / "kubeconfig")
         self.controller = Controller(berth, folder / "kubeconfig")
 
-    def finish_import(self) -> None:
+    def keep_next_event_apart(self) -> None:
         """Otherwise chance decides which events share an import and a cycle."""
         if self.keeps_events_apart:
             wait_until_quiet([self.controller.process], cores=0.1, seconds=1)
 
     def start(self, pods: list[Object]) -> None:
-        self.finish_import()
+        self.keep_next_event_apart()
         for one in pods:
             self.server.put(one | {"status": {"phase": "Pending"}})
         try:
@@ -113,7 +113,7 @@ class Run:
             sys.exit(f"the pod {pods[0]['metadata']['name']} was not bound within 120 s; is the cluster full?")
         # A kubelet is never so quick that the start arrives with the binding.
         time.sleep(0.05)
-        self.finish_import()
+        self.keep_next_event_apart()
         for one in started(bound):
             self.server.put(one)
 
