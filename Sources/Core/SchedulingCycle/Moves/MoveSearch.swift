@@ -55,7 +55,7 @@ package struct MoveSearch {
         guard let need = self.need(of: gang) else { return nil }
         let (offers, jobs) = self.offers(for: need, mayGo: mayGo)
         let pods: [PodState] = self.snapshot.pods
-        let sizes: [Int] = jobs.map { job in job.reduce(0) { $0 + pods[$1].deviceThousandths } }
+        let sizes: [Int] = jobs.map { Self.thousandths(of: $0, among: pods) }
         let outer = self.requiredAxis(of: need).map { self.state.domainNumbers($0) }
         for parts in jobs.isEmpty ? [] : self.layouts(of: need) {
             guard let clearing = Clearing(parts, within: outer, offers: offers, sizeByJob: sizes) else { continue }
@@ -193,11 +193,16 @@ package struct MoveSearch {
                 && !rules.isPreemptedRepeatedly(pods[$0])
                 && pods[$0].runTime.expectedEnd(atSeconds: rules.now) ?? .max > rules.now + Self.lastSeconds
         }
-        let size = job.reduce(0) { $0 + pods[$1].deviceThousandths }
+        let size = Self.thousandths(of: job, among: pods)
         return runs && (size < limit || size == limit && self.state.isSpread(job, over: need.racks))
     }
 
-    private func thousandths(of pods: [Int]) -> Int { pods.reduce(0) { $0 + self.snapshot.pods[$1].deviceThousandths } }
+    private func thousandths(of pods: [Int]) -> Int { Self.thousandths(of: pods, among: self.snapshot.pods) }
+
+    /// For loops over all jobs, in which a call through `self` would copy the whole state.
+    private static func thousandths(of job: [Int], among pods: [PodState]) -> Int {
+        job.reduce(0) { $0 + pods[$1].deviceThousandths }
+    }
 
     // MARK: The trial
 
