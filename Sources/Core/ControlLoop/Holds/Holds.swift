@@ -211,6 +211,7 @@ struct Holds: Sendable {
             self.launchEnds[launch.claim.token] = .max
         }
         self.replacements.formUnion(view.launches.busy.filter { $0.claim.replaces != nil }.map(\.claim.token))
+        // The closure of a filter would copy the whole view.
         for token in self.replacements where view.launches[token].map(view.awaitsMove) != true {
             self.replacements.remove(token)
         }

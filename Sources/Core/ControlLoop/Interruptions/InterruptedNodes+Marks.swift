@@ -4,6 +4,7 @@ extension InterruptedNodes {
     /// A checkpoint mark for every pod on a node that will or may be interrupted, and for the other members of those
     /// pods' gangs, on any node.
     func marks(_ view: ClusterView) -> [Command] {
+        // The closures below copy the whole view, which most cycles can do without.
         if self.recommended.isEmpty, self.notices.isEmpty, self.announced.byNode.isEmpty { return [] }
         // Nodes whose temporary stop (a reboot or maintenance) is near or has begun, with the time of the stop.
         let pausing = self.announced.byNode.filter { $0.value.comesBack && !view.isFarAway($0.value.atMillis) }
