@@ -36,7 +36,7 @@ struct BlockedGuaranteeSearch {
         var found: [Int: BlockedGuarantee] = [:]
         for (position, entry) in plan.queue.enumerated() where due[entry.owner, default: 0] > 0 {
             let pods = entry.pods.compactMap(snapshot.podIndex).map { snapshot.pods[$0] }.filter(\.usesDevices)
-            let thousandths: Int = pods.reduce(0) { $0 + $1.thousandthsOfShare }
+            let thousandths: Int = pods.reduce(0) { $0 + $1.deviceThousandths }
             guard let pod = pods.first, entry.start != .unknown(.doesNotFit),
                 thousandths <= due[entry.owner, default: 0]
             else { continue }
@@ -65,7 +65,7 @@ struct BlockedGuaranteeSearch {
             if self.shares[pod.key.namespace]?.borrowed ?? 0 > 0, !pod.isDaemonOrStaticPod {
                 self.nodes[index].borrowers.append((pod, Self.cause(protecting: pod, spentBudgets)))
             } else {
-                self.nodes[index].thousandths -= pod.thousandthsOfShare
+                self.nodes[index].thousandths -= pod.deviceThousandths
             }
         }
     }
@@ -79,14 +79,14 @@ struct BlockedGuaranteeSearch {
 
     /// Names the owner and cause that have the most pods in the way. Ties go by the order of the nodes.
     private func blockers(of demand: Demand, like pod: PodState) -> BlockedGuarantee? {
-        let size: Int = max(1, pod.thousandthsOfShare)
+        let size: Int = max(1, pod.deviceThousandths)
         var (placeCount, blockedCount): (Int, Int) = (0, 0)
         var blockers: [(pod: PodState, cause: BlockedGuarantee.Cause)] = []
         for node in self.nodes where node.thousandths >= size && pod.couldUseDevices(of: node.state) {
             let staying: [(pod: PodState, cause: BlockedGuarantee.Cause)] = node.borrowers.compactMap { other, cause in
                 (other.priority > pod.priority ? .higherPriority : cause).map { (other, $0) }
             }
-            let places: Int = max(0, staying.reduce(node.thousandths) { $0 - $1.pod.thousandthsOfShare }) / size
+            let places: Int = max(0, staying.reduce(node.thousandths) { $0 - $1.pod.deviceThousandths }) / size
             placeCount += places
             guard placeCount < demand.podCount else { return nil }
             blockedCount += node.thousandths / size - places
@@ -98,17 +98,5 @@ struct BlockedGuaranteeSearch {
         else { return nil }
         return BlockedGuarantee(
             owner: demand.owner, borrower: borrower, cause: most[0].cause, pods: most.map(\.pod.key).sorted())
-    }
-}
-
-extension PodState {
-    /// What the pod adds to its owner's share, as the queue counts it: a slot without a declared size is 100.
-    fileprivate var thousandthsOfShare: Int {
-        self.deviceRequests.reduce(1000 * self.claimedWorkDeviceCount) { sum, request in
-            switch request.kind {
-            case .whole, .mig: sum + 1000 * request.count
-            case .slot, .fraction: sum + request.count * (request.thousandthsPerDevice ?? 100)
-            }
-        }
     }
 }

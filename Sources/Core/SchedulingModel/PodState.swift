@@ -87,6 +87,15 @@ public struct PodState: Hashable, Sendable {
     /// The number of devices that the pod requests, by a resource name or through claims. A ComputeDomain's channel beside
     /// other devices is not counted.
     public var deviceCount: Int { self.deviceRequests.reduce(self.claimedWorkDeviceCount) { $0 + $1.count } }
+    /// Approximate size of the requested devices: 1000 for a whole device, 100 for a slot without a declared share.
+    package var deviceThousandths: Int {
+        self.deviceRequests.reduce(self.claimedWorkDeviceCount * 1000) { sum, request in
+            switch request.kind {
+            case .whole, .mig: sum + request.count * 1000
+            case .slot, .fraction: sum + request.count * (request.thousandthsPerDevice ?? 100)
+            }
+        }
+    }
     /// `claimedDeviceCount` without the channels, unless the pod has no other device.
     package var claimedWorkDeviceCount: Int {
         let claimed = self.claimedDeviceCount

@@ -59,15 +59,3 @@ extension QueueStanding {
         }
     }
 }
-
-extension PodState {
-    /// Approximate size of the requested devices: 1000 for a whole device, 100 for a slot without a declared share.
-    package var deviceThousandths: Int {
-        self.deviceRequests.reduce(self.claimedWorkDeviceCount * 1000) { sum, request in
-            switch request.kind {
-            case .whole, .mig: sum + request.count * 1000
-            case .slot, .fraction: sum + request.count * (request.thousandthsPerDevice ?? 100)
-            }
-        }
-    }
-}
