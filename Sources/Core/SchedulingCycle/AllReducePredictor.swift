@@ -40,19 +40,16 @@ struct AllReducePredictor {
         self.model = model
         self.nodes = snapshot.nodes
         var devicesByClique: [String: Int] = [:]
-        var linkByProduct: [String?: Double] = [:]
+        var products: [String?] = []
         for node in snapshot.nodes {
-            let devices = max(
-                node.devicePools.reduce(0) { $0 + $1.deviceCount * $1.slotsPerDevice },
-                node.claimableDevices?.devices.count(where: \.isAccelerator) ?? 0)
+            let devices: Int = node.offeredDeviceCount
             guard devices > 0 else { continue }
             self.largestNode = max(self.largestNode, devices)
             if let clique = node.nvlinkDomain { devicesByClique[clique, default: 0] += devices }
             let product = Self.product(of: node)
-            let link = linkByProduct[product] ?? model.nvlink(product: product)
-            linkByProduct[product] = link
-            self.bestLinkBytesPerSecond = max(self.bestLinkBytesPerSecond, link)
+            if products.last != .some(product) { products.append(product) }
         }
+        self.bestLinkBytesPerSecond = Set(products).map(model.nvlink(product:)).max() ?? 0
         self.largestDomain = max(self.largestNode, devicesByClique.values.max() ?? 0)
     }
 
@@ -68,7 +65,7 @@ struct AllReducePredictor {
     func prediction(for ring: [Place]) -> AllReducePrediction? {
         let gpus = ring.reduce(0) { $0 + $1.gpuCount }
         guard gpus > 1, !self.usesTPUs(ring) else { return nil }
-        let links = ring.map { self.model.nvlink(product: Self.product(of: self.nodes[$0.node])) }
+        let links: [Double] = Set(ring.map { Self.product(of: self.nodes[$0.node]) }).map(self.model.nvlink(product:))
         let slowestLink = links.min() ?? self.model.pcieBytesPerSecond
         let rate = self.isOneNVLinkDomain(ring) ? slowestLink : min(slowestLink, self.networkRate(ring))
         let seconds = self.model.ringSeconds(gpuCount: gpus, bytesPerSecond: rate)

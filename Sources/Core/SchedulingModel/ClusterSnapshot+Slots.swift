@@ -27,7 +27,12 @@ extension ClusterSnapshot {
         self.hasFixedSlots ? self.pods[pod].key < self.pods[other].key : pod < other
     }
 
-    package func inKeyOrder(_ pods: [Int]) -> [Int] { pods.sorted(by: self.precedes) }
+    package func inKeyOrder(_ positions: [Int]) -> [Int] {
+        guard positions.count > 1 else { return positions }
+        // A closure over `self` would copy the whole snapshot.
+        return self.hasFixedSlots
+            ? positions.sorted { [pods] in pods[$0].key < pods[$1].key } : positions.sorted()
+    }
 
     /// The order of creation time, then key.
     package func isOlder(_ pod: Int, _ other: Int) -> Bool {

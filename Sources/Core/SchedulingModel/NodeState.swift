@@ -134,6 +134,13 @@ public struct NodeState: Hashable, Sendable {
         }
     }
 
+    /// The accelerators that pods can request or claim, used or not. Each slot of a shared device counts.
+    package var offeredDeviceCount: Int {
+        max(
+            self.devicePools.reduce(0) { $0 + $1.deviceCount * $1.slotsPerDevice },
+            self.claimableDevices?.devices.count(where: \.isAccelerator) ?? 0)
+    }
+
     /// The node's domain on an axis. A node without the label is a domain of its own.
     public func domain(on axis: TopologyAxis) -> TopologyDomain {
         let alone = "(\(self.name))"

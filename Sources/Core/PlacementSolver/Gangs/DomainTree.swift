@@ -25,7 +25,9 @@ struct DomainTree {
     /// - Parameter nodes: In tree order, so that the nodes of one domain are adjacent on every division.
     /// - Complexity: O(*n* + *d* · *w*²), *d* domains with free capacity, *w* the maximum number of domains in use.
     func fewestDomains(holding count: Int, among nodes: ArraySlice<Int>) -> Int? {
-        self.most(nodes, depth: 0, cap: count).firstIndex { $0 >= count }
+        // Most calls are for one rack, which needs no knapsack.
+        if count > 0, self.shareEveryDomain(nodes) { return self.sum(nodes) >= count ? self.divisions.count : nil }
+        return self.most(nodes, depth: 0, cap: count).firstIndex { $0 >= count }
     }
 
     /// The fewest domains that hold `count` pods. The last of the narrowest domains is chosen to leave the least unused
@@ -136,6 +138,13 @@ struct DomainTree {
         }
         if start < nodes.endIndex { children.append(nodes[start...]) }
         return children
+    }
+
+    private func shareEveryDomain(_ nodes: ArraySlice<Int>) -> Bool {
+        self.divisions.indices.allSatisfy { depth in
+            let domains: [Int32] = self.divisions[depth].domainByNode
+            return nodes.allSatisfy { domains[$0] == domains[nodes[nodes.startIndex]] }
+        }
     }
 
     private func sum(_ nodes: ArraySlice<Int>) -> Int { nodes.reduce(0) { $0 + Int(self.capacity[$1]) } }

@@ -25,6 +25,7 @@ struct TopologyCells {
     ///
     /// - Complexity: O(nodes + cells + domains).
     func cut(by domainByNode: [Int32], domainCount: Int) -> TopologyCells {
+        if self.count == 1 { return self.cutOnlyCell(by: domainByNode, domainCount: domainCount) }
         // The nodes of each domain, as a linked list.
         var firstByDomain = [Int32](repeating: -1, count: domainCount)
         var nextByNode = [Int32](repeating: -1, count: self.cellByNode.count)
@@ -46,6 +47,18 @@ struct TopologyCells {
         var total: Int32 = 0
         let starts = parts.map { exchange(&total, with: total + $0.count) }
         for (node, cell) in self.cellByNode.enumerated() where cell >= 0 { cells[node] += starts[Int(cell)] }
+        return TopologyCells(cellByNode: cells, count: Int(total))
+    }
+
+    /// The usual case, in which the new cells are the domains that have a node of the cell.
+    private func cutOnlyCell(by domainByNode: [Int32], domainCount: Int) -> TopologyCells {
+        var cellByDomain: [Int32] = [Int32](repeating: 0, count: domainCount)
+        for (cell, domain) in zip(self.cellByNode, domainByNode) where cell >= 0 { cellByDomain[Int(domain)] = 1 }
+        var total: Int32 = 0
+        cellByDomain = cellByDomain.map { exchange(&total, with: total + $0) }
+        let cells: [Int32] = self.cellByNode.indices.map {
+            self.cellByNode[$0] < 0 ? -1 : cellByDomain[Int(domainByNode[$0])]
+        }
         return TopologyCells(cellByNode: cells, count: Int(total))
     }
 
