@@ -63,9 +63,9 @@ public struct ControlLoop: Sendable {
     private(set) var cycleMillis = Instant.min
     var cycleCount: UInt64 = 0
     var kept = KeptSnapshot()
-    /// The planner's indexed form of the cluster, kept from the last cycle for reuse.
+    /// The planner's indexed form of the cluster of the last plan. The search for moves and the next cycle reuse it.
     var compiled = CompiledCluster()
-    /// These three are used instead of `compiled` if the loop `worksInBackground`.
+    /// If the loop `worksInBackground`, its cycles use these three, and only the copy for an analysis fills `compiled`.
     var placer: Placer
     var analyses = Analyses()
     var lastPlacement: (cycle: UInt64, time: Instant, outcome: PlanOutcome)?

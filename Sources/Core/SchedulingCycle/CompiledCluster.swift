@@ -5,7 +5,8 @@ import SchedulingModel
 ///
 /// Planning with a compiled cluster gives the same plan as planning from the snapshot alone, but is faster.
 public struct CompiledCluster: Sendable {
-    private var state: SolverState?
+    /// Nil before the first plan.
+    private(set) var state: SolverState?
 
     public init() {}
 

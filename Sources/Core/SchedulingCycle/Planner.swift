@@ -47,12 +47,12 @@ public struct Planner: Sendable {
         try self.plan(snapshot, on: &compiled, after: changes, atSeconds: 0)
     }
 
-    /// Like `plan(_:atSeconds:)`, with a fill plan that was computed earlier for the same nodes.
+    /// Like `plan(_:on:after:atSeconds:)`, with a fill plan that was computed earlier for the same nodes.
     package func plan(
-        _ snapshot: ClusterSnapshot, following fillPlan: KeptFillPlan?, atSeconds now: Int64
+        _ snapshot: ClusterSnapshot, on compiled: inout CompiledCluster, following fillPlan: KeptFillPlan?,
+        atSeconds now: Int64
     ) throws(RefusedPlan) -> Plan {
-        var compiled = CompiledCluster()
-        return try self.verifiedPlan(compiled.facts(of: snapshot, after: nil), following: fillPlan, atSeconds: now)
+        try self.verifiedPlan(compiled.facts(of: snapshot, after: nil), following: fillPlan, atSeconds: now)
     }
 
     private func verifiedPlan(

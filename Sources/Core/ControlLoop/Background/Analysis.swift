@@ -67,7 +67,8 @@ package struct AnalysisRequest: Sendable {
         do throws(RefusedPlan) {
             let seconds = loop.configuration.wallTime(at: self.time).seconds
             outcome = PlanOutcome(
-                try Planner(configuration: configuration).plan(snapshot, following: fillPlan, atSeconds: seconds))
+                try Planner(configuration: configuration).plan(
+                    snapshot, on: &loop.compiled, following: fillPlan, atSeconds: seconds))
         } catch {
             outcome = PlanOutcome(error)
         }

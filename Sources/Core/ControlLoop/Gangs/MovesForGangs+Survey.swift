@@ -10,8 +10,13 @@ extension MovesForGangs {
 
     /// The move for the first gang that one helps: of those that would start spread, then of the queue.
     ///
-    /// - Parameter bought: What this survey has decided to buy. A gang for which nodes are bought moves no pods.
-    func survey(_ plan: Plan, _ snapshot: ClusterSnapshot, bought: CapacityDecision, _ view: ClusterView) -> GangMove? {
+    /// - Parameters:
+    ///   - compiled: The snapshot, as the planner has compiled it for the plan.
+    ///   - bought: What this survey has decided to buy. A gang for which nodes are bought moves no pods.
+    func survey(
+        _ plan: Plan, _ snapshot: ClusterSnapshot, on compiled: CompiledCluster, bought: CapacityDecision,
+        _ view: ClusterView
+    ) -> GangMove? {
         let moves = view.configuration.planner.queue.moves
         guard moves != .never, !view.isBlind else { return nil }
         let spread = plan.spreadGangs.filter { self.isWorthGathering($0, in: plan, view) }
@@ -21,7 +26,8 @@ extension MovesForGangs {
             return nil
         }
         var search = MoveSearch(
-            Self.withSpotRules(snapshot, view), after: plan, view.configuration.planner, atSeconds: view.wallSeconds)
+            compiled, after: plan, avoidingSpot: view.podsLeavingSpot(among: snapshot.pods), view.configuration.planner,
+            atSeconds: view.wallSeconds)
         let ledger = view.ledger()
         for (gang, waiting) in gangs where !Self.isOutranked(gang, in: plan, view) {
             let found = search.move(for: gang) { pods in
@@ -36,17 +42,6 @@ extension MovesForGangs {
             return found
         }
         return nil
-    }
-
-    /// The snapshot, in which the pods avoid spot whose successors will.
-    private static func withSpotRules(_ snapshot: ClusterSnapshot, _ view: ClusterView) -> ClusterSnapshot {
-        var (snapshot, changes) = (snapshot, SnapshotChanges())
-        changes.pods = view.podsLeavingSpot(among: snapshot.pods).compactMap(snapshot.podIndex).map {
-            snapshot.pods[$0]
-        }
-        for index in changes.pods.indices { changes.pods[index].constraints.avoidsSpot = true }
-        snapshot.apply(changes)
-        return snapshot
     }
 
     // MARK: For whom

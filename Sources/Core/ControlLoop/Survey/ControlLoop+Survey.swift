@@ -33,7 +33,7 @@ extension ControlLoop {
         guard self.isLeader else {
             var decision = view.previewPurchases(plan, snapshot, self.purchasing)
             if self.configuration.isDryRun {
-                decision.gangMove = self.moves.survey(plan, snapshot, bought: decision, view)
+                decision.gangMove = self.moves.survey(plan, snapshot, on: self.compiled, bought: decision, view)
             }
             return CapacitySurvey(decision: decision)
         }
@@ -43,7 +43,7 @@ extension ControlLoop {
         var decision = CapacityDecision()
         do throws(RefusedPlan) {
             decision = try draft.survey(plan, snapshot, isNews: isNews)
-            if let move = draft.loop.moves.survey(plan, snapshot, bought: decision, draft.view) {
+            if let move = draft.loop.moves.survey(plan, snapshot, on: self.compiled, bought: decision, draft.view) {
                 draft.add([.makeRoom(move)])
                 searchedGangs = []
             }

@@ -31,22 +31,36 @@ package struct MoveSearch {
     /// A job that is expected to end within this time stays.
     private static let lastSeconds: Int64 = 900
 
-    /// - Parameter plan: The plan for `snapshot`.
+    /// - Parameters:
+    ///   - compiled: The cluster for which `plan` was made. Its pods are sorted, so a change gives none another position.
+    ///   - avoidingSpot: The pods whose successors will avoid spot nodes.
     package init(
-        _ snapshot: ClusterSnapshot, after plan: Plan, _ configuration: PlannerConfiguration, atSeconds now: Int64
+        _ compiled: CompiledCluster, after plan: Plan, avoidingSpot: some Sequence<PodKey>,
+        _ configuration: PlannerConfiguration, atSeconds now: Int64
     ) {
-        var pods = snapshot.pods
-        pods.bindStandIns(of: plan.reservations, in: snapshot)
+        var state: SolverState = compiled.state ?? .empty
+        var avoiding: [PodState] = avoidingSpot.compactMap(state.snapshot.podIndex).map { state.snapshot.pods[$0] }
+        for index in avoiding.indices { avoiding[index].constraints.avoidsSpot = true }
+        state.update(pods: avoiding)
+        self.snapshot = state.snapshot
+        state.update(pods: Self.pods(placedBy: plan, in: self.snapshot))
+        (self.state, self.plan) = (state, plan)
+        (self.configuration, self.rules) = (configuration, QueueRules(configuration, atSeconds: now))
+    }
+
+    /// The pods and stand-ins to which the plan gives nodes, as if they ran there.
+    private static func pods(placedBy plan: Plan, in snapshot: ClusterSnapshot) -> [PodState] {
+        var placed: [Int: PodState] = [:]
+        for place in plan.reservations.filter({ $0.standIn != nil }).flatMap(\.places) {
+            guard let pod = snapshot.podIndex(of: place.pod) else { continue }
+            placed[pod, default: snapshot.pods[pod]].bindStandIn(at: place)
+        }
         for place in plan.assignments {
             guard let pod = snapshot.podIndex(of: place.pod) else { continue }
-            pods[pod].schedulingPhase = .bound(place.node)
-            pods[pod].holdDevices(of: place)
+            placed[pod, default: snapshot.pods[pod]].schedulingPhase = .bound(place.node)
+            placed[pod]?.holdDevices(of: place)
         }
-        var (after, changes) = (snapshot, SnapshotChanges())
-        changes.pods = zip(pods, snapshot.pods).filter { $1.node == nil && $0.node != nil }.map(\.0)
-        after.apply(changes)
-        (self.state, self.snapshot, self.plan) = (SolverState(after), snapshot, plan)
-        (self.configuration, self.rules) = (configuration, QueueRules(configuration, atSeconds: now))
+        return placed.keys.sorted().filter { snapshot.pods[$0].node == nil }.compactMap { placed[$0] }
     }
 
     /// - Parameter mayGo: Whether the pods of one job may be moved together.
@@ -211,15 +225,14 @@ package struct MoveSearch {
     /// - Parameter limit: The most thousandths of a device that may move.
     private mutating func trial(_ need: Need, on nodes: NodeBitset, moving jobs: [[Int]], limit: Int) -> GangMove? {
         guard !jobs.isEmpty else { return nil }
-        var changes = SnapshotChanges()
-        changes.pods = (need.pods + jobs.joined()).sorted().map { index in
+        let restarted: [PodState] = (need.pods + jobs.joined()).sorted().map { index in
             var pod = self.snapshot.pods[index]
             if pod.node != nil { pod.startAgain() }
             pod.nominatedNode = nil
             return pod
         }
         var state = self.state
-        state.update(changes)
+        state.update(pods: restarted)
         state.nowSeconds = self.rules.now
         var query = PreemptionSearch.query
         query.nodes = nodes
@@ -268,5 +281,13 @@ package struct MoveSearch {
             let placed = (job.count > 1 ? DemandUnit.Subject.group(top) : .pod(job[0])).place(on: &state, query)
             return placed.count == job.count && !(staysClose[index] && state.isSpread(job, over: need.racks))
         }
+    }
+}
+
+extension SolverState {
+    fileprivate mutating func update(pods: [PodState]) {
+        var changes: SnapshotChanges = SnapshotChanges()
+        changes.pods = pods
+        if !pods.isEmpty { self.update(changes) }
     }
 }

@@ -94,10 +94,16 @@ extension [PodState] {
     /// - Parameter snapshot: Has these pods, in the same order.
     package mutating func bindStandIns(of reservations: [Reservation], in snapshot: ClusterSnapshot) {
         for place in reservations.filter({ $0.standIn != nil }).flatMap(\.places) {
-            guard let pod = snapshot.podIndex(of: place.pod) else { continue }
-            self[pod].schedulingPhase = .bound(place.node)
-            self[pod].holdDevices(of: place)
-            (self[pod].isProtected, self[pod].refusesDisruption) = (true, true)
+            if let pod = snapshot.podIndex(of: place.pod) { self[pod].bindStandIn(at: place) }
         }
+    }
+}
+
+extension PodState {
+    /// Makes a stand-in count as a running pod that nothing may stop.
+    package mutating func bindStandIn(at place: Assignment) {
+        self.schedulingPhase = .bound(place.node)
+        self.holdDevices(of: place)
+        (self.isProtected, self.refusesDisruption) = (true, true)
     }
 }
