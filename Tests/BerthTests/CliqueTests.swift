@@ -26,6 +26,10 @@ struct CliqueTests {
                 + "spec: {restartPolicy: Never, \(SmallPlan.containers(gpus: 8))}}")
     }
 
+    private static func segments(of size: Int) -> String {
+        "kueue.x-k8s.io/podset-slice-required-topology: nvidia.com/gpu.clique, kueue.x-k8s.io/podset-slice-size: '\(size)'"
+    }
+
     private static func counts(_ plan: SmallPlan) -> [Substring: Int] {
         Dictionary(grouping: plan.placed.values) { $0.prefix(2) }.mapValues(\.count)
     }
@@ -73,6 +77,45 @@ struct CliqueTests {
             + [Self.gang(of: 4, annotations: "berth.dev/topology-required: nvlink")]
         let table = SmallPlan(objects, atSeconds: 1000).table
         #expect(table.contains("fix: wait while Berth moves 1 pod out of its way"), "\(table)")
+    }
+
+    @Test("the plan says why no job moves, if only the annotation is missing")
+    func whyNoMove() {
+        func isSaid(free: [Int], members: Int, configuration: String? = nil) -> Bool {
+            let gang = Self.gang(of: members, annotations: "berth.dev/topology-required: nvlink")
+            return SmallPlan(Self.fleet(free: free) + [gang], configuration: configuration, atSeconds: 1000).table
+                .contains("Berth moves only jobs with retries and berth.dev/checkpoint-every")
+        }
+        #expect(isSaid(free: [3, 1], members: 4))
+        #expect(!isSaid(free: [3, 1], members: 4, configuration: "queue: {moves: never}"))
+        #expect(!isSaid(free: [3, 3], members: 5), "no clique is large enough")
+        #expect(!isSaid(free: [2, 1], members: 4), "too few nodes are free")
+    }
+
+    @Test("the plan does not speak of moves if only cordoned nodes are in the way")
+    func cordoned() {
+        let fleet = Self.fleet(free: [4, 4]).enumerated().map { index, node in
+            index % 4 == 0 ? node.replacing("status:", with: "spec: {unschedulable: true}, status:") : node
+        }
+        let table = SmallPlan(fleet + [Self.gang(of: 4, annotations: "berth.dev/topology-required: nvlink")]).table
+        #expect(table.contains("relax the required topology") && !table.contains("Berth moves"), "\(table)")
+    }
+
+    @Test("segments that no clique can hold should be smaller, also if nodes are missing")
+    func largeSegmentsWithoutRoom() {
+        let table = SmallPlan(Self.fleet(free: [3, 3]) + [Self.gang(of: 10, annotations: Self.segments(of: 5))]).table
+        #expect(table.contains("has more than 32 usable GPUs; or add"), "\(table)")
+    }
+
+    @Test("segments that no clique can hold should be smaller", arguments: [(4, false), (5, true)])
+    func largeSegments(size: Int, isTooLarge: Bool) {
+        let table = SmallPlan(
+            Self.fleet(free: [3, 3, 3, 3]) + [Self.gang(of: 2 * size, annotations: Self.segments(of: size))]
+        )
+        .table
+        let advice =
+            "fix: use smaller subgroups or segments, because no NVLink domain has more than 32 usable GPUs; or relax"
+        #expect(table.contains("relax the required topology") && table.contains(advice) == isTooLarge, "\(table)")
     }
 
     @Test("the plan lets a moved job rest for four hours", arguments: [(3, false), (5, true)])

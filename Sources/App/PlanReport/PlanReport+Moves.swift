@@ -19,6 +19,12 @@ extension PlanReport {
         return nil
     }
 
+    /// A suffix for the fix of a gang that moves might help, if no job may move.
+    func whyNoMove(_ pending: PendingPod) -> String {
+        self.lacksMovableJobs && self.reasons.waitsForBusyDomain(pending)
+            ? "; by default, Berth moves only jobs with retries and berth.dev/checkpoint-every out of its way" : ""
+    }
+
     func moveSection(_ style: TableStyle) -> [String] {
         guard !self.gangMoves.isEmpty else { return [] }
         return [style.heading("Moves")]

@@ -38,7 +38,8 @@ extension PlanReport {
         if let node = self.startingNodes[pending.pod] {
             return "wait until node \(node) is ready; it is still starting"
         }
-        let fix: String? = self.needsOnlyToWait(pending) ? nil : self.reasons.fixMessage(pending)
+        let fix: String? =
+            self.needsOnlyToWait(pending) ? nil : self.reasons.fixMessage(pending).map { $0 + self.whyNoMove(pending) }
         let move: String? = self.moveText(for: pending.group).map { "wait while \($0) out of its way" }
         guard let first = move ?? self.blockedGuarantee(of: pending)?.advice else { return fix }
         return first + (fix.map { "; or \($0)" } ?? "")

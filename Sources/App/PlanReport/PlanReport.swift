@@ -40,6 +40,8 @@ public struct PlanReport: Sendable {
     package var hiddenPods: [PodKey: String] = [:]
     /// Running work that is moved for gangs.
     package var gangMoves: [GangMove] = []
+    /// Whether Berth moves only jobs with `berth.dev/checkpoint-every`, and no running job with it can resume.
+    package var lacksMovableJobs: Bool = false
     /// The time of the plan, in seconds since 1970.
     package var atSeconds: Int64 = 0
     /// Whether the reader may list only the pods of the namespace that a text is about. See `confined`.

@@ -16,7 +16,7 @@ extension ReasonText {
                 + (pending.fixTakesPlannedRoom ? "; this plan uses that capacity for other workloads" : "")
                 + self.objection(to: fix) + self.brokenSlices(fix) + self.moveAdvice(fix)
                 + self.inferredGangAdvice(fix, pending)
-        }
+        }.map { self.smallerSubgroups(pending) + $0 }
     }
 
     /// The fix for pods that must run together only because they share a volume claim. They have no pod affinity that

@@ -23,6 +23,8 @@ struct ReasonText: Sendable {
     let spares: [Reservation]
     /// By name.
     let slices: [String: Slice]
+    /// The usable devices of the largest domain. Only for the axes that keep a gang waiting.
+    let mostDevicesByAxis: [TopologyAxis: Int]
     let hasMixedSlotSizes: Bool
     /// For each driver that publishes accelerators, the first node that has one.
     private(set) var nodeByDriver: [String: NodeName] = [:]
@@ -60,6 +62,7 @@ struct ReasonText: Sendable {
         self.hasMixedSlotSizes = Self.hasMixedSlotSizes(snapshot, pending: pending)
         self.markedPods = pending.isEmpty ? [] : Self.markedPods(in: snapshot)
         self.slices = pending.isEmpty ? [:] : Self.slices(in: snapshot)
+        self.mostDevicesByAxis = Self.mostDevicesByAxis(for: pending, in: snapshot)
         self.stuckPodByNode = Self.stuckPods(among: pending, in: snapshot)
         self.silentNodes = snapshot.nodes.filter { $0.unreportedDevices != nil }
         self.unhealthyNodes = snapshot.nodes.filter { $0.health.state != .healthy && $0.hasAccelerators }

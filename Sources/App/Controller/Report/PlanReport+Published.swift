@@ -38,6 +38,9 @@ extension PlanReport {
         self.impairedGangs = published.impairedGangs
         self.idleHolders = published.idleHolders
         self.gangMoves = published.gangMoves
+        self.lacksMovableJobs =
+            settings.planner.queue.moves == .withCheckpoints
+            && !published.snapshot.pods.contains { $0.node != nil && $0.stopCost.checkpointSeconds != nil }
         self.newNodes = published.newNodes
         self.atSeconds = published.wallSeconds
         self.warnings = self.healthWarnings + self.nodeEndWarnings
