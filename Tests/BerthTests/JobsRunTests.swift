@@ -97,6 +97,17 @@ struct JobsRunTests {
                 == "warning: jobs that never started are left out: 1\nwarning: jobs without an end are left out: 1\n")
     }
 
+    @Test("a misspelled optional column gets a warning, and other unknown columns get none")
+    func misspelledColumns() throws {
+        let list = "job,submit_s,duration_s,gpus,Segments,restartible,restarts,checkpoint_evry\na,0,60,1,0,1,0,0\n"
+        #expect(
+            Set(try Self.respond(Array(list.utf8), nodes: 1).0.standardError.lowercased().split(separator: "\n")) == [
+                "warning: the column segments is ignored; did you mean segment?",
+                "warning: the column restartible is ignored; did you mean restartable?",
+                "warning: the column checkpoint_evry is ignored; did you mean checkpoint_every?",
+            ])
+    }
+
     @Test("an export without GPUs says what was left out")
     func noGPUs() throws {
         let list = "JobID|Submit|Elapsed|AllocTRES\n1|2026-03-01T08:00:00|00:01:00|cpu=4\n"

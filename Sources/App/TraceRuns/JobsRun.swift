@@ -3,6 +3,7 @@ import ClusterImport
 package import CommandIO
 import ControlLoop
 import LoopImport
+import Primitives
 import SchedulingCycle
 package import SchedulingModel
 import TraceReplay
@@ -155,6 +156,9 @@ package struct JobsRun {
                 expected: "jobs with 1 to \(most) GPUs")
         }
         for (count, what) in leftOut { warnings += "warning: \(what) are left out: \(count)\n" }
+        for (found, meant) in list.misspelledColumns.sorted(by: <) {
+            warnings += SafeText.lines(["warning: the column \(found) is ignored; did you mean \(meant)?"])
+        }
         if list.countsProcessors {
             warnings += "warning: the Standard Workload Format has no GPUs, so each processor counts as one\n"
         }

@@ -29,6 +29,8 @@ struct JobColumns {
     let retries: String?
     let segment: String?
     let restartable: String?
+    /// For each ignored column whose name is close to that of a missing optional one, that name.
+    let misspellings: [String: String]
 
     /// Whether the cells name at least two of submission, duration and GPUs.
     static func isHeader(_ cells: [String]) -> Bool {
@@ -55,14 +57,28 @@ struct JobColumns {
         (self.gpus, self.hasResourceLists) = (gpus, find(Self.counts) == nil)
         (self.name, self.hasIDs) = (find(["job"] + Self.ids), find(["job"]) == nil && find(Self.ids) != nil)
         (self.user, self.team) = (find(["user", "username"]), find(["team", "account", "vc", "group"]))
-        (self.checkpoint, self.retries) = (
-            find(["checkpoints", "checkpointevery", "checkpointinterval"]),
-            find(["retries", "backofflimit", "maxretries"])
-        )
-        (self.segment, self.restartable) = (find(["segment", "segmentsize"]), find(["restartable"]))
+        var misspellings: [String: String] = [:]
+        func findOptional(_ names: [String]) -> String? {
+            if let column = find(names.map(Self.plain)) { return column }
+            for column in table.columns {
+                if let meant = names.first(where: { Self.isClose(column, to: $0) }) { misspellings[column] = meant }
+            }
+            return nil
+        }
+        self.checkpoint = findOptional(["checkpoint_s", "checkpoint_every", "checkpoint_interval"])
+        self.retries = findOptional(["retries", "backoffLimit", "max_retries"])
+        self.segment = findOptional(["segment", "segment_size"])
+        self.restartable = findOptional(["restartable"])
+        self.misspellings = misspellings
         guard self.hasIDs || !self.hasResourceLists else {
             throw table.missing("JobID", expected: "a header with JobID, which tells jobs from their steps")
         }
+    }
+
+    /// Whether adding and removing at most two letters turns one name into the other.
+    private static func isClose(_ name: String, to other: String) -> Bool {
+        let (name, other): ([Character], [Character]) = (Array(Self.plain(name)), Array(Self.plain(other)))
+        return abs(name.count - other.count) <= 2 && name.difference(from: other).count <= 2
     }
 
     private static func plain(_ name: String) -> String { name.lowercased().filter { $0.isLetter || $0.isNumber } }

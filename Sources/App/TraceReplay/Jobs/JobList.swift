@@ -51,6 +51,8 @@ package struct JobList: Sendable {
     package private(set) var withoutEndCount = 0
     /// The number of lines below a table that are not rows, such as a prompt.
     package private(set) var textLineCount = 0
+    /// For each ignored column whose name looks misspelled, the name that was probably meant.
+    package private(set) var misspelledColumns: [String: String] = [:]
     /// Whether the jobs' GPUs are processors in the file.
     package let countsProcessors: Bool
 
@@ -72,6 +74,7 @@ package struct JobList: Sendable {
                 case .withoutEnd: self.withoutEndCount += 1
                 }
             }
+            self.misspelledColumns.merge(rows.columns.misspellings) { $1 }
             hasDates = hasDates || rows.hasDates
         }
         guard tables.contains(where: { $0.rowCount > 0 }) else {
