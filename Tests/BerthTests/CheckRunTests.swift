@@ -23,6 +23,7 @@ private struct SetUp: Sendable {
     var hasGatedPod = false
     var hasAutoscaler = false
     var hasWebhook = true
+    var webhookService = "berth"
     var hasPolicy = false
     var selector = ""
     /// The namespace in which pods get the gate.
@@ -130,7 +131,8 @@ private struct SetUp: Sendable {
         var transport = Gating(server: self.server, namespace: self.gatedNamespace)
         if self.hasWebhook {
             transport.objects["/mutatingwebhookconfigurations/berth"] =
-                "webhooks: [{name: pack-gpus.berth.dev, namespaceSelector: {\(self.selector)}}]"
+                "webhooks: [{name: pack-gpus.berth.dev, namespaceSelector: {\(self.selector)}, "
+                + "clientConfig: {service: {name: \(self.webhookService)}}}]"
         }
         if self.hasPolicy { transport.objects["/mutatingadmissionpolicybindings/berth-hold-gangs"] = "spec: {}" }
         guard let ownRules else { return KubernetesClient(transport: transport) }
@@ -219,6 +221,9 @@ struct CheckRunTests {
         },
         Case("a lease that is not renewed", "leader NoLeader", "logs deployment/berth") { $0.renewsLease = false },
         Case("a webhook that does not answer", "gate GateNotAdded", "port 10250") { $0.gatedNamespace = nil },
+        Case("a webhook with its own pods", "gate GateNotAdded", "of Deployment berth-webhook,") {
+            ($0.webhookService, $0.gatedNamespace) = ("berth-webhook", nil)
+        },
         Case("a binding without its policy", "gate GateNotAdded", "the policy berth-hold-gangs") {
             ($0.hasWebhook, $0.hasPolicy, $0.gatedNamespace) = (false, true, nil)
         },

@@ -145,6 +145,17 @@ struct CleanupRunTests {
         #expect(Remains.policies(["other"]).isEmpty)
     }
 
+    @Test("the webhook's own Deployment is named while it has replicas", arguments: [0, 2])
+    func webhook(replicas: Int) async throws {
+        let pods =
+            "selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}"
+        try await self.client.create(
+            Self.tree("{metadata: {name: berth-webhook}, spec: {replicas: \(replicas), \(pods)}}"),
+            in: ResourcePath(apiVersion: "apps/v1", plural: "deployments", namespace: "default"))
+        let output = try await self.run().standardOutput
+        #expect(output.contains("kubectl -n default scale deployment berth-webhook --replicas=0") == (replicas > 0))
+    }
+
     @Test("a caller that may not list admission policies still removes the gates")
     func forbiddenPolicies() async throws {
         try await self.pod("a", spec: Self.gated)
