@@ -5,7 +5,7 @@ extension ReasonText {
     /// The most usable devices in one domain, idle or not, on each axis that keeps a gang waiting.
     static func mostDevicesByAxis(for pending: [PendingPod], in snapshot: ClusterSnapshot) -> [TopologyAxis: Int] {
         var most: [TopologyAxis: Int] = [:]
-        for axis in Set(pending.compactMap(\.evidence.domains.first?.domain.axis)) {
+        for axis in Set(pending.compactMap { Self.bestDomain(of: $0)?.domain.axis }) {
             var devices: [TopologyDomain: Int] = [:]
             // The size of a TPU slice is not the user's choice.
             for node in snapshot.nodes where !node.isClosed && node.isLabeled(for: axis) && node.slice == nil {
@@ -18,12 +18,8 @@ extension ReasonText {
 
     /// A prefix for the fix of a gang whose subgroup needs more devices than any domain has. Empty for other gangs.
     func smallerSubgroups(_ pending: PendingPod) -> String {
-        switch pending.fix {
-        case .widenTopology?, .addNodes?: break
-        default: return ""
-        }
-        guard let subgroup = pending.evidence.subgroup.flatMap(self.snapshot.group),
-            let best = pending.evidence.domains.first,
+        guard let best = Self.bestDomain(of: pending),
+            let subgroup = pending.evidence.subgroup.flatMap(self.snapshot.group),
             subgroup.topology.contains(where: { $0.isRequired && $0.axis == best.domain.axis }),
             let most = self.mostDevicesByAxis[best.domain.axis], most > 0, most < best.neededAccelerators
         else { return "" }
@@ -33,8 +29,17 @@ extension ReasonText {
 
     /// Whether the gang fits if it may spread, and a domain has enough devices for it that are not all idle.
     func waitsForBusyDomain(_ pending: PendingPod) -> Bool {
-        guard case .widenTopology? = pending.fix, let best = pending.evidence.domains.first else { return false }
+        guard case .widenTopology? = pending.fix, let best = Self.bestDomain(of: pending) else { return false }
         return best.freeAccelerators < best.neededAccelerators
             && best.neededAccelerators <= self.mostDevicesByAxis[best.domain.axis] ?? 0
+    }
+
+    /// Nil unless the fix is a wider topology, or more nodes for a subgroup.
+    private static func bestDomain(of pending: PendingPod) -> Evidence.DomainFit? {
+        switch pending.fix {
+        case .widenTopology?: pending.evidence.domains.first
+        case .addNodes? where pending.evidence.subgroup != nil: pending.evidence.domains.first
+        default: nil
+        }
     }
 }

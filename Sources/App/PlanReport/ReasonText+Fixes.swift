@@ -9,14 +9,15 @@ extension ReasonText {
             return known.message
         }
         return pending.fix.map { fix in
-            (self.shareAdvice(fix, pending) ?? self.spotAdvice(fix, pending) ?? self.correction(fix, pending)
+            let advice: String =
+                self.shareAdvice(fix, pending) ?? self.spotAdvice(fix, pending) ?? self.correction(fix, pending)
                 ?? self.topologyWaitAdvice(fix, pending) ?? self.computeDomainAdvice(fix, pending)
-                ?? self.reclaimAdvice(fix, pending) ?? self.message(for: self.written(fix, pending)))
-                + self.scope(of: fix, pending)
+                ?? self.reclaimAdvice(fix, pending) ?? self.message(for: self.written(fix, pending))
+            return self.smallerSubgroups(pending) + advice + self.scope(of: fix, pending)
                 + (pending.fixTakesPlannedRoom ? "; this plan uses that capacity for other workloads" : "")
                 + self.objection(to: fix) + self.brokenSlices(fix) + self.moveAdvice(fix)
                 + self.inferredGangAdvice(fix, pending)
-        }.map { self.smallerSubgroups(pending) + $0 }
+        }
     }
 
     /// The fix for pods that must run together only because they share a volume claim. They have no pod affinity that
