@@ -58,7 +58,7 @@ package struct CleanupRun: Sendable {
         lines += Remains.pods(pods) + Remains.protectedNodes(nodes, busy: busy) + Remains.machines(claims, nodes: nodes)
         let bindings = await Self.policyBindings(client)
         lines += Remains.policies(bindings)
-        if await self.isWebhookRunning(client) { lines += Remains.webhook(in: self.namespace) }
+        if await self.hasWebhookReplicas(client) { lines += Remains.webhook(in: self.namespace) }
         let errors = results.compactMap { result in result.error.map { "error: \(result.removal.title): \($0)" } }
         let warnings = leases.map(\.key.namespace).filter { $0 != self.namespace }.map {
             "warning: Berth has run in the namespace \($0); --namespace \($0) lists the machines that it bought there"
@@ -88,7 +88,7 @@ package struct CleanupRun: Sendable {
     }
 
     /// False also if the caller may not read Deployments, like the Job of `helm uninstall`.
-    private func isWebhookRunning(_ client: KubernetesClient) async -> Bool {
+    private func hasWebhookReplicas(_ client: KubernetesClient) async -> Bool {
         let path: ResourcePath = ResourcePath(
             apiVersion: "apps/v1", plural: "deployments", namespace: self.namespace, name: "berth-webhook")
         guard let deployment = try? await client.get(path) else { return false }

@@ -11,7 +11,7 @@ struct GateCheck {
         let name: String
         let namespaceSelector: JSONTree?
         /// The Deployment that serves the webhook, which is named like its Service. Nil for a policy.
-        let server: String?
+        let deployment: String?
 
         /// The first namespace that the rule names and does not exclude.
         var firstNamespace: String? {
@@ -66,7 +66,7 @@ struct GateCheck {
                 remedy: "turn off --dry-run (chart: dryRun), or delete Berth's webhook or admission policy")
         case (false, false):
             let cause =
-                rule.server.map {
+                rule.deployment.map {
                     "let the API server reach port 10250 of the pods of Deployment \($0), and search their logs for \"webhook\""
                 } ?? "make the policy berth-\(rule.name) add the configuration's placementGate"
             return .init(
@@ -92,19 +92,19 @@ struct GateCheck {
             if let webhook = webhooks?["webhooks"]?.elements.first(where: { $0["name"]?.string == "\(name).berth.dev" })
             {
                 let service: String? = webhook[path: ["clientConfig", "service", "name"]]?.string
-                return Rule(name: name, namespaceSelector: webhook["namespaceSelector"], server: service ?? "berth")
+                return Rule(name: name, namespaceSelector: webhook["namespaceSelector"], deployment: service ?? "berth")
             }
             for version in versions {
                 let path = ResourcePath(
                     apiVersion: version, plural: "mutatingadmissionpolicybindings", name: "berth-\(name)")
                 guard let binding = try await client.existing(path) else { continue }
                 let selector = binding[path: ["spec", "matchResources", "namespaceSelector"]]
-                return Rule(name: name, namespaceSelector: selector, server: nil)
+                return Rule(name: name, namespaceSelector: selector, deployment: nil)
             }
         }
         // A webhook that is served but not registered was meant to gate pods.
         guard self.installation.servesWebhook, webhooks == nil else { return nil }
-        return Rule(name: Self.allPods, namespaceSelector: nil, server: "berth")
+        return Rule(name: Self.allPods, namespaceSelector: nil, deployment: "berth")
     }
 
     /// A pod that the restricted Pod Security Standard and quotas on cpu and memory admit.
