@@ -9,7 +9,8 @@ extension GangConventions {
         guard let cluster = labels[RayKeys.cluster]?.nonEmpty else { return nil }
         let isHead = labels[RayKeys.nodeType] == "head"
         let group = isHead ? RayKeys.headGroup : labels[RayKeys.group]?.nonEmpty ?? "worker"
-        let replica = labels[RayKeys.replicaIndex]?.nonEmpty
+        // Since 1.6 KubeRay numbers all replicas, but it numbers hosts only if a replica has several.
+        let replica = labels[RayKeys.hostIndex] == nil ? nil : labels[RayKeys.replicaIndex]?.nonEmpty
         return GangClaim(identity: pod.identity(.ray, cluster), path: [group] + (replica.map { [$0] } ?? []))
     }
 
