@@ -76,6 +76,11 @@ struct NodeImportTests {
             ("", false), ("karpenter.sh/do-not-disrupt: \"true\"", true),
             ("cluster-autoscaler.kubernetes.io/scale-down-disabled: \"true\"", true),
             ("cluster-autoscaler.kubernetes.io/scale-down-disabled: \"false\"", false),
+            ("berth.dev/owns-disruption: 'true', karpenter.sh/do-not-disrupt: 'true'", false),
+            (
+                "berth.dev/owns-disruption: 'true', karpenter.sh/do-not-disrupt: 'true', "
+                    + "cluster-autoscaler.kubernetes.io/scale-down-disabled: 'true'", true
+            ),
         ])
     func refusesDisruption(annotation: String, expected: Bool) {
         let cluster = ManifestImport.cluster(

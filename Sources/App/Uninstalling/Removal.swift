@@ -74,7 +74,11 @@ struct Removal {
         }
         if node.isProtectedByUs, !busy.contains(node.key.name) {
             self.parts.append("protection from other autoscalers")
-            body[path: ["metadata", "annotations"]] = .object(DisruptionMarks.ofOwnedNode.map { .init($0, .null) })
+            let metadata = node.value["metadata"]
+            let marks = DisruptionMarks.ofOwnedNode(hasNodePool: metadata?["labels"]?["karpenter.sh/nodepool"] != nil) {
+                metadata?["annotations"]?[$0] != nil
+            }
+            body[path: ["metadata", "annotations"]] = .object(marks.map { .init($0, .null) })
         }
         if self.parts.isEmpty { return nil }
         self.patches = [Patch(path: self.path, kind: .merge, body: body)]

@@ -6,8 +6,13 @@ package enum DisruptionMarks {
     static let safeToEvict = "cluster-autoscaler.kubernetes.io/safe-to-evict"
     private static let scaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
 
-    /// The annotations with which Berth keeps other autoscalers from removing a node that it bought.
-    package static let ofOwnedNode = [DisruptionOwner.annotation, Self.doNotDisrupt, Self.scaleDownDisabled]
+    /// The annotations with which Berth keeps another autoscaler from removing a node that it bought.
+    ///
+    /// - Parameter hasNodePool: Whether the node belongs to a NodePool of Karpenter. That tells whose mark is Berth's, if there are two.
+    package static func ofOwnedNode(hasNodePool: Bool, hasAnnotation: (String) -> Bool) -> [String] {
+        let marks = [Self.doNotDisrupt, Self.scaleDownDisabled].filter(hasAnnotation)
+        return [DisruptionOwner.annotation] + (hasNodePool ? marks.prefix(1) : marks.suffix(1))
+    }
 
     static func protectPod(_ annotations: [String: String]) -> Bool {
         self.says(annotations[self.doNotDisrupt]) || annotations[self.safeToEvict].flatMap(self.boolean) == false
@@ -28,9 +33,10 @@ package enum DisruptionMarks {
         text == "on-completion" ? false : Bool(text.lowercased().filter { !$0.isWhitespace })
     }
 
+    /// Berth writes one of the two annotations on a node that it owns, so a second one is a user's.
     static func protectNode(_ annotations: [String: String]) -> Bool {
-        guard annotations[DisruptionOwner.annotation] != "true" else { return false }
-        return self.says(annotations[self.doNotDisrupt]) || annotations[self.scaleDownDisabled] == "true"
+        let marks = [self.says(annotations[self.doNotDisrupt]), annotations[self.scaleDownDisabled] == "true"]
+        return marks.count { $0 } > (annotations[DisruptionOwner.annotation] == "true" ? 1 : 0)
     }
 
     private static func says(_ value: String?) -> Bool { value.map { !$0.isEmpty && $0 != "false" } ?? false }
