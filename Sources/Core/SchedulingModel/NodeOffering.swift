@@ -173,7 +173,12 @@ public struct NodePool: Hashable, Sendable {
     /// How many of the pool's nodes may be disrupted simultaneously at this time, in seconds since 1970. Nil: any
     /// number.
     public func disruptionLimit(atSeconds seconds: Int64) -> Int? {
-        self.disruptionBudgets.filter { $0.window?.contains(atSeconds: seconds) ?? true }
+        NodeDisruptionBudget.Reason.allCases.compactMap { self.disruptionLimit(for: $0, atSeconds: seconds) }.min()
+    }
+
+    /// Like `disruptionLimit(atSeconds:)`, for one reason.
+    package func disruptionLimit(for reason: NodeDisruptionBudget.Reason, atSeconds seconds: Int64) -> Int? {
+        self.disruptionBudgets.filter { $0.reasons.contains(reason) && $0.window?.contains(atSeconds: seconds) ?? true }
             .map { $0.allowed(of: self.nodeCount) }.min()
     }
 

@@ -109,6 +109,15 @@ public struct NodeDisruptionBudget: Hashable, Sendable {
     public var limit: Limit
     /// Nil: always applies.
     public var window: WeeklyWindow?
+    /// The disruptions that the budget limits.
+    package var reasons: Set<Reason> = Set(Reason.allCases)
+
+    /// Why a node is disrupted, in Karpenter's words.
+    package enum Reason: String, CaseIterable, Sendable {
+        case empty = "Empty"
+        /// Its pods are moved.
+        case underutilized = "Underutilized"
+    }
 
     public init(limit: Limit, window: WeeklyWindow? = nil) {
         self.limit = limit

@@ -75,7 +75,8 @@ extension ClusterView {
 
     /// How many more nodes the pools' disruption budgets allow to be replaced. Pools without a budget are left out.
     var nodeBudgets: [String: Int] {
-        self.templates.pools.contains { !$0.disruptionBudgets.isEmpty } ? self.scaleDownLimits.nodeBudgets : [:]
+        self.templates.pools.contains { !$0.disruptionBudgets.isEmpty }
+            ? self.scaleDownLimits(for: .underutilized).nodeBudgets : [:]
     }
 
     /// The work that a launch was bought for, with as many nodes to replace as the launch can.

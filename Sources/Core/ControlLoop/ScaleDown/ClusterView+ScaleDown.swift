@@ -5,12 +5,12 @@ import SchedulingModel
 extension ClusterView {
     /// What scaling down must respect: the number of warm nodes, and the pools' disruption budgets minus the
     /// disruptions in progress.
-    var scaleDownLimits: ConsolidationPlanner.Limits {
+    func scaleDownLimits(for reason: NodeDisruptionBudget.Reason) -> ConsolidationPlanner.Limits {
         var limits = ConsolidationPlanner.Limits()
         let disrupted = self.disruptedCounts
         for pool in self.countedPools {
             limits.headroom[pool.name] = pool.warmNodes
-            guard let most = pool.disruptionLimit(atSeconds: self.wallSeconds) else { continue }
+            guard let most = pool.disruptionLimit(for: reason, atSeconds: self.wallSeconds) else { continue }
             limits.nodeBudgets[pool.name] = most - disrupted[pool.name, default: 0]
         }
         return limits
@@ -31,10 +31,10 @@ extension ClusterView {
 
     /// What each pool may still give up.
     var leeways: [String: PoolLeeway] {
-        let budgets = self.scaleDownLimits.nodeBudgets
+        let budgets = NodeDisruptionBudget.Reason.allCases.map { self.scaleDownLimits(for: $0).nodeBudgets }
         return self.poolsWithoutLeaving.reduce(into: [:]) { leeways, pool in
             leeways[pool.name] = PoolLeeway(
-                spareCount: pool.nodeCount - pool.minNodes, budget: budgets[pool.name] ?? .max)
+                spareCount: pool.nodeCount - pool.minNodes, budgets: budgets.map { $0[pool.name] ?? .max })
         }
     }
 

@@ -13,7 +13,7 @@ extension Consolidation {
         }
         return ConsolidationQuestion(
             snapshot: SnapshotDigest.text(of: snapshot), fixed: Set(fixed.map(\.key)).union(view.anchors),
-            budgets: view.scaleDownLimits.nodeBudgets,
+            budgets: view.scaleDownLimits(for: .underutilized).nodeBudgets,
             staying: reserved.union(candidates.filter(\.mustStay).map(\.name)),
             pools: view.poolsWithoutLeaving.map { pool in
                 [pool.minNodes, pool.maxNodes, pool.nodeCount, pool.priority].map(Int64.init)

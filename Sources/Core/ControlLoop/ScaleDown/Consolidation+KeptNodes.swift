@@ -22,7 +22,7 @@ extension Consolidation {
             if pod.state.deviceCount == 0 { pods[name, default: []].append(pod) } else { idle[name] = nil }
         }
         let pools = Dictionary(view.poolsWithoutLeaving.map { ($0.name, $0) }) { first, _ in first }
-        let (budgets, ledger) = (view.scaleDownLimits.nodeBudgets, view.ledger())
+        let (budgets, ledger) = (view.scaleDownLimits(for: .empty).nodeBudgets, view.ledger())
         return idle.compactMap { name, claim in
             guard let node = view.nodes[name] else { return nil }
             let pods = pods[name] ?? []

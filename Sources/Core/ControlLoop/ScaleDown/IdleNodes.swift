@@ -65,7 +65,7 @@ struct IdleNodes {
         var planner = ConsolidationPlanner(configuration: view.configuration.planner)
         planner.emptyDelaySeconds = 0
         let given = try planner.plan(
-            snapshot, owned: owned, pools: view.poolsWithoutLeaving, limits: view.scaleDownLimits,
+            snapshot, owned: owned, pools: view.poolsWithoutLeaving, limits: view.scaleDownLimits(for: .empty),
             atSeconds: view.now.seconds)
         let ending = Set(given.compactMap { view.nodes[$0.node]?.slice })
         let hosts = owned.map(\.name).filter { view.nodes[$0]?.slice.map(ending.contains) ?? false }

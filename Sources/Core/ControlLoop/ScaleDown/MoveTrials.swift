@@ -87,7 +87,7 @@ struct MoveTrials {
     }
 
     private static func limits(_ snapshot: ClusterSnapshot, _ view: ClusterView) -> ConsolidationPlanner.Limits {
-        var limits = view.scaleDownLimits
+        var limits = view.scaleDownLimits(for: .underutilized)
         let hierarchy = GroupHierarchy(snapshot.groups)
         let protected = snapshot.pods.filter { pod in
             let isInterrupted = hierarchy.gang(of: pod).map { view.interrupted.answers[$0] != nil } ?? false

@@ -32,8 +32,10 @@ struct Grounds: Equatable, Sendable {
 struct PoolLeeway: Sendable {
     /// The nodes above the pool's minimum.
     var spareCount: Int
-    /// The nodes that the pool's disruption budget still allows.
-    var budget: Int
+    /// The nodes that the pool's disruption budgets still allow, for each reason.
+    var budgets: [Int]
 
-    func covers(_ other: PoolLeeway) -> Bool { self.spareCount >= other.spareCount && self.budget >= other.budget }
+    func covers(_ other: PoolLeeway) -> Bool {
+        self.spareCount >= other.spareCount && zip(self.budgets, other.budgets).allSatisfy { $0 >= $1 }
+    }
 }

@@ -13,15 +13,27 @@ extension PoolSettings {
             self.schedules.append(ScheduledMinimum(window: window, minNodes: Int(clamping: least)))
         }
         self.disruptionBudgets = fields.objects("disruptionBudgets").map { budget in
-            budget.refuseFields(besides: ["days", "from", "until", "nodes"])
+            budget.refuseFields(besides: ["days", "from", "until", "nodes", "reasons"])
             let isAlways = !["days", "from", "until"].contains(where: budget.has)
             let window = isAlways ? nil : WeeklyWindow(reading: budget)
-            guard let limit = Self.limit(budget), isAlways || window != nil else {
+            guard let limit = Self.limit(budget), let reasons = Self.reasons(budget), isAlways || window != nil else {
                 // The budget cannot be read: allow no disruption.
                 return NodeDisruptionBudget(limit: .count(0))
             }
-            return NodeDisruptionBudget(limit: limit, window: window)
+            var result = NodeDisruptionBudget(limit: limit, window: window)
+            if !reasons.isEmpty { result.reasons = reasons }
+            return result
         }
+    }
+
+    private static func reasons(_ budget: ObjectReader) -> Set<NodeDisruptionBudget.Reason>? {
+        let words = budget.strings("reasons")
+        let reasons = words.compactMap { word in
+            NodeDisruptionBudget.Reason.allCases.first { $0.rawValue.lowercased() == word.lowercased() }
+        }
+        if reasons.count == words.count { return Set(reasons) }
+        budget.report("reasons", expected: "a list of Empty and Underutilized")
+        return nil
     }
 
     private static func limit(_ budget: ObjectReader) -> NodeDisruptionBudget.Limit? {

@@ -81,12 +81,14 @@ extension PoolSettings {
                     case .count(let count): "nodes: \(count)"
                     case .percent(let percent): "nodes: \(percent)%"
                     }
-                guard let window = budget.window else { return [nodes] }
+                let reasons =
+                    budget.reasons.count == 1 ? ["reasons: \(YAMLScalar.list(budget.reasons.map(\.rawValue)))"] : []
+                guard let window = budget.window else { return [nodes] + reasons }
                 let days = WeeklyWindow.Day.allCases.filter(window.days.contains).map(\.rawValue)
                 return [
                     nodes, "days: \(YAMLScalar.list(days))", "from: \(time(window.startMinute))",
                     "until: \(time(window.startMinute + window.minuteCount))",
-                ]
+                ] + reasons
             }
     }
 

@@ -28,7 +28,12 @@ enum NodePoolDisruption {
                 pool.settings.consolidation = .whenEmpty
                 continue
             }
-            pool.settings.disruptionBudgets += windows.map { NodeDisruptionBudget(limit: limit, window: $0) }
+            pool.settings.disruptionBudgets += windows.map { window in
+                var budget = NodeDisruptionBudget(limit: limit, window: window)
+                let known = Set(reasons.compactMap(NodeDisruptionBudget.Reason.init))
+                if !known.isEmpty { budget.reasons = known }
+                return budget
+            }
         }
     }
 
