@@ -18,7 +18,7 @@ let package = Package(
             ],
             swiftSettings: [
                 .swiftLanguageMode(.v6), .treatAllWarnings(as: .error),
-                // `OnlinePlacer` is the only public way to make fill plans at the controller's times.
+                // `OnlinePlacer` is the only public way to learn from pods that are only assumed.
                 .treatWarning("DeprecatedDeclaration", as: .warning),
             ]),
         .executableTarget(

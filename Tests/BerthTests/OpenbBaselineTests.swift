@@ -60,7 +60,7 @@ struct OpenbBaselineTests {
     func bestFit(_ published: Published) throws {
         let trace = try self.trace(published.trace)
         let sequence = try self.sequence(trace, seed: published.seed)
-        let found = try self.unallocated(trace, sequence, BestFitPolicy(trace, nodeRanks: sequence.nodeRanks))
+        let found = try self.unallocated(trace, sequence, ScoringPolicy(.bestFit, trace, nodeRanks: sequence.nodeRanks))
         #expect(abs(found - published.bestFit) <= 0.01)
     }
 
@@ -86,7 +86,8 @@ struct OpenbBaselineTests {
     func berth() throws {
         let trace = self.twentieth(of: try self.trace("default"))
         let sequence = ArrivalSequence(drawnFor: trace, seed: 42)
-        let firstFit = try self.unallocated(trace, sequence, FirstFitPolicy(trace, nodeRanks: sequence.nodeRanks))
+        let firstFit = try self.unallocated(
+            trace, sequence, ScoringPolicy(.firstFit, trace, nodeRanks: sequence.nodeRanks))
         var bound = ArrivalBound(trace, sequence)
         let proven = bound.leastUnallocatedPercent(atArrived: 100)
         let least = try #require(proven)

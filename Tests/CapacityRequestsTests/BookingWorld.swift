@@ -152,7 +152,6 @@ struct BookingWorld {
     private mutating func apply(_ events: [Event]) {
         self.step(events)
         for _ in 0..<100 {
-            if let request = self.loop.takeFillRequest() { self.loop.receive(request.run()) }
             guard let request = self.loop.takeAnalysisRequest(atMillis: self.now) else { return }
             self.loop.receive(request.run())
             self.step([.tick])

@@ -93,7 +93,6 @@ struct CapacityWorld {
     mutating func apply(_ events: [Event]) {
         if self.holdsAnalyses {
             self.actions += self.loop.apply(events, atMillis: self.now)
-            self.loop.runFillPlan()
         } else if self.triesEvictions {
             for output in self.loop.drive(events, atMillis: self.now, by: { [now] in [$0.step($1, atMillis: now)] }) {
                 self.actions += output.actions + output.evictionTrials

@@ -40,7 +40,6 @@ extension ControlLoop {
     ) -> [Item] {
         var items = pass(&self, events)
         for _ in 0..<100 {
-            self.runFillPlan()
             if let request = self.takeAnalysisRequest(atMillis: time) {
                 self.receive(request.run())
             } else if self.nextDeadlineMillis ?? .max > time {
@@ -50,10 +49,5 @@ extension ControlLoop {
         }
         Issue.record("the loop still has work after 100 rounds at \(time) ms")
         return items
-    }
-
-    /// Computes a fill plan if the loop wants one.
-    mutating func runFillPlan() {
-        if let request = self.takeFillRequest() { self.receive(request.run()) }
     }
 }

@@ -230,7 +230,6 @@ struct ScriptedCluster {
 
     /// - Returns: Whether the loop has received an analysis.
     private mutating func runBackgroundWork() -> Bool {
-        self.loop.runFillPlan()
         guard self.delayedAnalysis == nil, let analysis = self.loop.takeAnalysisRequest(atMillis: self.now)?.run()
         else { return false }
         if self.delaysAnalysis { self.delayedAnalysis = analysis } else { self.loop.receive(analysis) }

@@ -17,14 +17,13 @@ struct MechanismTests {
     private static let nodes: [NodeState] = (0..<8).map { .gpu("n\($0)", count: 8) }
 
     /// The nodes of pods of 1 to 8 GPUs and 4 to 90 cores that arrive one by one.
-    private static func placements(by mechanism: Mechanism, seed: UInt64, plansFill: Bool = true) -> [NodeName?] {
+    private static func placements(by mechanism: Mechanism, seed: UInt64) -> [NodeName?] {
         var configuration = ControlLoopConfiguration()
         configuration.worksInBackground = true
         var loop = ControlLoop(configuration: configuration)
         _ = loop.apply([.leadershipGained, .observed(ObservedCluster(nodes: Self.nodes))], atMillis: 0)
         var generator = SeededGenerator(seed: seed)
         return (0..<32).map { number in
-            if plansFill, let request = loop.takeFillRequest() { loop.receive(request.run()) }
             let (gpus, cores) = generator.pick([(1, 4), (1, 4), (1, 30), (2, 8), (2, 45), (4, 16), (8, 90)])
             var pod = ObservedPod(
                 state: .gpu("p\(number)", count: gpus), uid: "p\(number)", version: 1,
@@ -63,7 +62,7 @@ struct MechanismTests {
     @Test("the gate and the extender choose the same nodes as Berth's own binding", arguments: UInt64(1)...2)
     func equal(seed: UInt64) {
         let bound = Self.placements(by: .binding, seed: seed)
-        #expect(bound != Self.placements(by: .binding, seed: seed, plansFill: false), "the fill plan has no effect")
+        #expect(Set(bound.compactMap(\.self)).count == Self.nodes.count)
         #expect(Self.placements(by: .gate, seed: seed) == bound)
         #expect(Self.placements(by: .extender, seed: seed) == bound)
     }

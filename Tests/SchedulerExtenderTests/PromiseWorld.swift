@@ -92,7 +92,6 @@ struct PromiseWorld {
         repeat {
             let events = exchange(&self.events, with: [])
             for index in self.loops.indices {
-                if let request = self.loops[index].takeFillRequest() { self.loops[index].receive(request.run()) }
                 for action in self.loops[index].apply(events, atMillis: self.now) {
                     self.events.append(.finished(action.id, .succeeded))
                     switch action.kind {

@@ -66,11 +66,13 @@ struct MemoryBudgetTests {
         #expect(cluster.starting.count == count)
     }
 
-    @Test("pods of similar size get the same node")
+    @Test("among the nodes in use, pods of similar size get the same one")
     func similarSizes() throws {
         var cluster = try SlicedCluster(nodes: 2, cards: 2, seed: 1)
-        let names = try [1000, 7000, 2000, 6000, 1000, 7000, 3000, 6000].map { try cluster.run($0) }
-        #expect(names.map(cluster.node(of:)) == ["n0", "n1", "n0", "n1", "n0", "n1", "n0", "n1"])
+        let first = try [7680, 7680, 7680, 7680, 1000].map { try cluster.run($0) }
+        for name in first.prefix(2) { try cluster.end(name) }
+        let names = try [2000, 7000, 1000, 6000].map { try cluster.run($0) }
+        #expect(names.map(cluster.node(of:)) == ["n1", "n0", "n1", "n0"])
     }
 
     @Test("a preemptor evicts enough pods to fit on whichever card it gets")

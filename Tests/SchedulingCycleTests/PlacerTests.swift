@@ -160,27 +160,6 @@ struct PlacerTests {
         #expect(try cluster.change(binds: false) { $0.removedPods = [Self.key("a")] } == ["b"])
     }
 
-    @Test("a fill plan follows the bindings that it missed, and is dropped if the nodes change meanwhile")
-    func fillPlans() throws {
-        var cluster = PlacedCluster()
-        try cluster.change {
-            $0.nodes = (0..<4).map { .gpu("n\($0)", count: 8) }
-            $0.pods = (0..<4).map { .gpu("p\($0)", count: 2) }
-        }
-        #expect(cluster.placer.wantsFillPlan)
-        let overtaken = cluster.placer.fillRequest(for: PatchedSnapshot(cluster.snapshot)).run()
-        let result = cluster.placer.fillRequest(for: PatchedSnapshot(cluster.snapshot)).run()
-        cluster.placer.take(overtaken)
-        #expect(cluster.placer.fillPlan == nil && cluster.placer.wantsFillPlan)
-        var grown = cluster
-        try grown.change { $0.nodes = [.gpu("a", count: 8)] }
-        grown.placer.take(result)
-        #expect(grown.placer.fillPlan == nil && grown.placer.wantsFillPlan)
-        cluster.placer.take(result)
-        #expect(cluster.placer.fillPlan != nil && !cluster.placer.wantsFillPlan)
-        #expect(try cluster.change { $0.pods = (4..<17).map { .gpu("p\($0)", count: 2) } }.count == 12)
-    }
-
     /// Each step turns the cluster into a mix of its present objects and those of another random cluster.
     @Test("after random changes nothing that fits stays pending", .longCalculation, arguments: 0..<UInt64(4))
     func nothingIsForgotten(part: UInt64) throws {
@@ -193,9 +172,6 @@ struct PlacerTests {
                 let newer = Self.mix(cluster.snapshot, generator.pick(worlds), isFirst: step == 0, &generator)
                 let changes = cluster.snapshot.changes(to: newer)
                 try cluster.change { $0 = changes }
-                if cluster.placer.wantsFillPlan, generator.once(in: 2) {
-                    cluster.placer.take(cluster.placer.fillRequest(for: PatchedSnapshot(cluster.snapshot)).run())
-                }
                 let missed = Planner(configuration: Self.placing).unverifiedPlan(cluster.snapshot).assignments
                 #expect(missed.isEmpty, "seed \(seed), step \(step)")
             }

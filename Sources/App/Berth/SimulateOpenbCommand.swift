@@ -9,8 +9,10 @@ struct SimulateOpenbCommand: ParsableCommand {
         abstract: "Places the pods of the openb GPU trace one by one, and reports how many GPUs stay unallocated.",
         discussion: """
             Follows the benchmark of Weng et al. (ATC 2023): every pod that fits is placed, and no pod ends or moves.
+            With --load, pods come and go, and the report compares the GPUs that each policy occupies and refuses.
 
               berth simulate openb --nodes nodes.csv --pods pods.csv --seed 42
+              berth simulate openb --nodes nodes.csv --pods pods.csv --load 60
               berth simulate openb --nodes nodes.csv --pods pods.csv --arrivals pods.csv.gz --noderank rank.csv.gz -o json
 
             Exit codes: 0 done, 64 usage, 65 bad input, 70 internal.
@@ -34,6 +36,12 @@ struct SimulateOpenbCommand: ParsableCommand {
     @Option(help: "Random seed. It also selects a column: 42 reads seed42.")
     var seed: UInt64 = 42
 
+    @Option(
+        help: ArgumentHelp(
+            "Let GPU pods come and go, so that they request this share of the GPUs on average: 1 to 200. Lifetimes are drawn from creation_time and deletion_time, and cut to between ten minutes and four hours.",
+            valueName: "percent"))
+    var load: Int?
+
     @Option(help: "The placement policy.")
     var policy: OpenbRun.Policy = .berth
 
@@ -55,7 +63,24 @@ struct SimulateOpenbCommand: ParsableCommand {
     @Option(name: .shortAndLong, help: "What to print.")
     var output: OutputFormat = .table
 
+    func validate() throws {
+        guard let load else { return }
+        guard (1...200).contains(load) else { throw ValidationError("--load must be a percentage from 1 to 200.") }
+        guard self.arrivals == nil, self.noderank == nil, self.placements == nil, !self.bound, self.policy == .berth
+        else {
+            throw ValidationError(
+                "--load draws its own arrivals and runs every policy. Leave out --arrivals, --noderank, --placements, --bound and --policy."
+            )
+        }
+    }
+
     func run() throws {
+        if let load {
+            let run = ChurnRun(
+                nodes: self.nodes, pods: self.pods, loadPercent: load, seed: self.seed, mechanism: self.mechanism,
+                output: self.output)
+            throw Terminal.write(run.respond())
+        }
         let run = OpenbRun(
             nodes: self.nodes, pods: self.pods, arrivals: self.arrivals, nodeRanks: self.noderank, seed: self.seed,
             policy: self.policy, placements: self.placements, provesBound: self.bound, mechanism: self.mechanism,

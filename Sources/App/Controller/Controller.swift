@@ -31,11 +31,10 @@ public actor Controller {
     private var wake: Task<Void, Never>?
     private var importDue: (task: Task<Void, Never>, urgency: ImportPace.Urgency)?
     private var importPace = ImportPace()
-    var jobs: [BackgroundJob.Kind: BackgroundJob] = [:]
+    var analysisJob = BackgroundJob()
     var packingSchedule = PackingSchedule()
     let analysisThread = Background("analysis")
     let statusThread = Background("status")
-    let fillThread = Background("fill-plan")
     private let placementSignal = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
     private var queue: ArraySlice<Action> = []
     /// The running watches.

@@ -20,8 +20,6 @@ package struct WorkPace: Sendable {
     static let routineAnalysis = WorkPace(pauses: 100, allowance: .zero, longestPause: .seconds(30))
     /// A dry run's packing estimate takes a hundredth of the time, after its first 100 ms.
     static let packingEstimate = WorkPace(pauses: 100, allowance: .seconds(10), longestPause: .seconds(600))
-    /// An old fill plan does little harm, so slow ones pause longer.
-    static let fillPlan = WorkPace(pauses: 30, allowance: .zero, longestPause: .seconds(1), leastPauses: 20)
     /// Preparing a plan for the extender takes about a fifth of the time at most.
     package static let extender = WorkPace(pauses: 5, allowance: .milliseconds(150), longestPause: .seconds(1))
 

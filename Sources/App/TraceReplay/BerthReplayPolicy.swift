@@ -5,12 +5,11 @@ import SchedulingModel
 /// Berth's own policy in the benchmark: the controller's loop with its default settings, which gets one pod after
 /// another. This type plays the API server, and kube-scheduler for released pods.
 ///
-/// A pod that fits nowhere stays pending. A fill plan is ready one pod after the loop has asked for it.
-public struct BerthReplayPolicy: ReplayPolicy {
+/// A pod that fits nowhere stays pending.
+public struct BerthReplayPolicy: ReplayPolicy, ChurnPolicy {
     private var loop: ControlLoop
     private let mechanism: ObservedPod.PlacementMechanism
     private let cluster: OpenbSnapshot
-    private var fillRequest: FillRequest?
     private var nowMillis: Int64 = 0
     private var version: UInt64 = 0
 
@@ -33,11 +32,6 @@ public struct BerthReplayPolicy: ReplayPolicy {
         _ = self.loop.apply([.leadershipGained, .observed(nodes)], atMillis: 0)
     }
 
-    public mutating func prepare(arrival: Int, pod: Int) {
-        if let request = self.fillRequest { self.loop.receive(request.run()) }
-        self.fillRequest = self.loop.takeFillRequest()
-    }
-
     public mutating func place(arrival: Int, pod: Int) -> ReplayPlacement? {
         self.nowMillis += 100
         var pod = ObservedPod(
@@ -57,6 +51,11 @@ public struct BerthReplayPolicy: ReplayPolicy {
         }
         guard let placed, let node = self.cluster.snapshot.nodeIndex(of: placed.node) else { return nil }
         return ReplayPlacement(node: self.cluster.nodeByIndex[node], gpus: placed.devices.map(\.index).sorted())
+    }
+
+    package mutating func remove(arrival: Int, pod: Int, from placement: ReplayPlacement) {
+        let key = self.cluster.snapshot.pods[arrival].key
+        _ = self.loop.apply([.podRemoved(key, uid: "\(arrival)")], atMillis: self.nowMillis)
     }
 
     /// Passes a new version of the pod to the loop, as the watch does.

@@ -12,7 +12,7 @@ import Darwin
 /// whole numbers from 0 to 100, as in the scheduler that the authors extended. Ties are broken by rank.
 ///
 /// - SeeAlso: Weng et al., USENIX ATC 2023.
-public struct FragmentationGradientPolicy: ReplayPolicy {
+public struct FragmentationGradientPolicy: ReplayPolicy, ChurnPolicy {
     private var cluster: ReplayCluster
     private let order: [Int]
     private let typical: [TypicalPod]
@@ -91,9 +91,18 @@ public struct FragmentationGradientPolicy: ReplayPolicy {
         guard let best else { return nil }
         let gpus = self.score(request, on: best).1
         self.cluster.place(request, on: best, gpus: gpus)
-        self.fragmentation[best] = nil
-        for row in self.scores.indices { self.scores[row][best] = Self.unknown }
+        self.forgetScores(of: best)
         return ReplayPlacement(node: best, gpus: gpus)
+    }
+
+    package mutating func remove(arrival: Int, pod: Int, from placement: ReplayPlacement) {
+        self.cluster.remove(pod, from: placement)
+        self.forgetScores(of: placement.node)
+    }
+
+    private mutating func forgetScores(of node: Int) {
+        self.fragmentation[node] = nil
+        for row in self.scores.indices { self.scores[row][node] = Self.unknown }
     }
 
     /// The score of the node, and the GPUs that lead to it.

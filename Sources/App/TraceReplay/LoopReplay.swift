@@ -49,7 +49,6 @@ extension LoopReplay {
     mutating func settle() throws(Fault) {
         let millis = self.now * 1000
         repeat {
-            if let request = self.loop.takeFillRequest() { self.loop.receive(request.run()) }
             let events = exchange(&self.events, with: [])
             let output = self.loop.step(events, atMillis: millis)
             for action in output.actions { try self.perform(action) }

@@ -22,10 +22,8 @@ public struct Replay {
         var figures = ReplayFigures(clusterGPUMillis: self.trace.gpuMillisOfCluster)
         for (arrival, pod) in self.sequence.pods.enumerated() {
             let start = nanoseconds()
-            policy.prepare(arrival: arrival, pod: pod)
-            let prepared = nanoseconds()
             let placement = policy.place(arrival: arrival, pod: pod)
-            let elapsed = nanoseconds() - prepared
+            let elapsed = nanoseconds() - start
             if let placement {
                 guard cluster.nodes.indices.contains(placement.node),
                     cluster.fits(cluster.requests[pod], on: placement.node, gpus: placement.gpus)
@@ -35,7 +33,7 @@ public struct Replay {
                 throw ReplayFault(arrival: arrival, pod: pod, placement: nil)
             }
             figures.record(
-                self.trace.pods[pod], isPlaced: placement != nil, preparation: prepared - start, placement: elapsed)
+                self.trace.pods[pod], isPlaced: placement != nil, placement: elapsed)
             onPlacement(arrival, pod, placement)
         }
         return figures

@@ -87,6 +87,13 @@ struct ReplayCluster {
     mutating func place(_ request: Request, on index: Int, gpus: [Int]) {
         self.nodes[index].take(request, gpus: gpus)
     }
+
+    mutating func remove(_ pod: Int, from placement: ReplayPlacement) {
+        let request = self.requests[pod]
+        self.nodes[placement.node].cpuMillis += request.cpuMillis
+        self.nodes[placement.node].memoryMiB += request.memoryMiB
+        for gpu in placement.gpus { self.nodes[placement.node].gpuMillis[gpu] += request.gpuMillis }
+    }
 }
 
 extension ReplayCluster.Node {

@@ -26,8 +26,6 @@ public struct ReplayFigures: Sendable {
     public private(set) var failures: [PodKind: Int] = [:]
     /// The time of each placement, in order.
     public private(set) var nanoseconds: [Int64] = []
-    /// The total time for learning and planning between placements.
-    public private(set) var preparationNanoseconds: Int64 = 0
     /// The data for the means in `allocatedPercent(atArrived:)`. The index is the GPUs requested so far, as a rounded
     /// percentage of the cluster's GPUs. Each arriving pod adds 1 to `count`, and the percentage of GPUs then allocated
     /// to `allocated`.
@@ -40,11 +38,10 @@ public struct ReplayFigures: Sendable {
 
     public var arrivedGPUMillis: Int { self.arrivedShare.arrivedGPUMillis }
 
-    mutating func record(_ pod: OpenbTrace.Pod, isPlaced: Bool, preparation: Int64, placement: Int64) {
+    mutating func record(_ pod: OpenbTrace.Pod, isPlaced: Bool, placement: Int64) {
         self.arrivals += 1
         let percent = self.arrivedShare.percent(after: pod)
         self.nanoseconds.append(placement)
-        self.preparationNanoseconds += preparation
         if isPlaced {
             self.placed += 1
             self.allocatedGPUMillis += pod.totalGPUMillis

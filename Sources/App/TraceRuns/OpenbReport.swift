@@ -33,7 +33,8 @@ struct OpenbReport {
                         .init($0.rawValue, .integer(self.figures.failures[$0] ?? 0))
                     })),
             .init("placementNanoseconds", self.times),
-            .init("planningSeconds", .number(self.planningSeconds)),
+            // Scripts may read this key. No policy plans between placements.
+            .init("planningSeconds", .number(0)),
         ])
         return value.text(lineDepth: 2) + "\n"
     }
@@ -69,8 +70,6 @@ struct OpenbReport {
         sorted.isEmpty ? 0 : sorted[min(sorted.count - 1, sorted.count * percent / 100)]
     }
 
-    private var planningSeconds: Double { Double(self.figures.preparationNanoseconds / 1_000_000) / 1000 }
-
     // MARK: Table
 
     var table: String {
@@ -97,18 +96,17 @@ struct OpenbReport {
             "", "refused for lack of capacity: " + failures.joined(separator: ", "),
             "time per placement: mean \(Self.mean(sorted)) ns, median \(Self.quantile(sorted, 50)) ns, "
                 + "99th percentile \(Self.quantile(sorted, 99)) ns",
-            "planning between placements: \(self.planningSeconds) s",
         ]
         return lines.map { $0 + "\n" }.joined()
     }
 
-    private static func hundredths(_ value: Double) -> String {
+    static func hundredths(_ value: Double) -> String {
         let scaled = Int((value * 100).rounded())
         let fraction = scaled % 100
         return "\(scaled / 100)." + (fraction < 10 ? "0" : "") + "\(fraction)"
     }
 
-    private static func right(_ text: String, _ width: Int) -> String {
+    static func right(_ text: String, _ width: Int) -> String {
         String(repeating: " ", count: max(0, width - text.count)) + text
     }
 }

@@ -110,10 +110,10 @@ package struct OpenbRun: Sendable {
             var policy = BerthReplayPolicy(trace, sequence, usesGate: self.mechanism == .gate)
             return try replay.run(&policy, nanoseconds: nanoseconds, onPlacement: onPlacement)
         case .firstFit:
-            var policy = FirstFitPolicy(trace, nodeRanks: sequence.nodeRanks)
+            var policy = ScoringPolicy(.firstFit, trace, nodeRanks: sequence.nodeRanks)
             return try replay.run(&policy, nanoseconds: nanoseconds, onPlacement: onPlacement)
         case .bestFit:
-            var policy = BestFitPolicy(trace, nodeRanks: sequence.nodeRanks)
+            var policy = ScoringPolicy(.bestFit, trace, nodeRanks: sequence.nodeRanks)
             return try replay.run(&policy, nanoseconds: nanoseconds, onPlacement: onPlacement)
         case .fgd:
             var policy = FragmentationGradientPolicy(trace, nodeRanks: sequence.nodeRanks)

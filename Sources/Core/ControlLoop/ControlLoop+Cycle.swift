@@ -115,7 +115,7 @@ extension ControlLoop {
         if let (cycle, time, outcome) = self.lastPlacement {
             plan = PublishedPlan(
                 cycle: cycle, atMillis: time.millis, snapshot: self.kept.snapshot.whole, plan: outcome.plan,
-                verdict: outcome.verdict, fillPlan: self.placer.fillPlan, decisions: [])
+                verdict: outcome.verdict, decisions: [])
         }
         plan?.bookings = self.kept.decided.bookings
         plan?.evictionLedger = self.ledger()

@@ -1,4 +1,3 @@
-package import PlacementSolver
 public import PlacementVerifier
 public import SchedulingModel
 
@@ -39,8 +38,6 @@ public struct PublishedPlan: Sendable {
     /// Why the verifier rejected a trial plan of the capacity planner. A violation is a bug in Berth; nothing is then
     /// bought.
     public var purchaseViolations: [Violation] = []
-    /// The fill plan that guided the placements, if it was computed beforehand.
-    package var fillPlan: KeptFillPlan?
     /// These three are for the extender, and set only in `ControlLoop.placements`.
     package var bookings = ConfirmedBookings()
     package var evictionLedger: EvictionLedger?

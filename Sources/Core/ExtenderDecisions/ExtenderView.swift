@@ -63,7 +63,6 @@ package struct ExtenderView: Sendable {
             snapshot.nodes[node].devicePools.contains { $0.slotsPerDevice > 1 }
         }
         self.state = SolverState(cluster)
-        if let fillPlan = planned.fillPlan { self.state.follow(fillPlan) }
         for (index, pod) in cluster.pods.enumerated() {
             if let uid = self.uids[pod.key] { self.podByUID[uid] = index }
             if pod.standIn != nil, let node = self.state.node(of: index) { self.guardedNodes.insert(node) }

@@ -1,5 +1,4 @@
 import ControlLoop
-import PlacementSolver
 import SchedulingModel
 
 /// The pods of a published plan, each on the node that a booking, an assignment or a reservation gives it.
@@ -9,7 +8,6 @@ struct PlannedPods {
     /// The snapshot's pods in its order, and then the booked pods that it lacks.
     private(set) var all: [PodState]
     private(set) var uids: [PodKey: String]
-    private(set) var fillPlan: KeptFillPlan?
     private(set) var booked: Set<PodKey> = []
     private(set) var assigned: Set<PodKey> = []
     /// Pods that are on their nodes beside those that they wait for, so that no other pod gets the capacity.
@@ -18,7 +16,7 @@ struct PlannedPods {
     /// - Parameter unconfirmed: The bookings that the plan does not know.
     init(_ published: PublishedPlan, uids: [PodKey: String], unconfirmed: [PodKey: ExtenderBooking]) {
         let snapshot = published.snapshot
-        (self.all, self.uids, self.fillPlan) = (snapshot.pods, uids, published.fillPlan)
+        (self.all, self.uids) = (snapshot.pods, uids)
         self.assign(published.plan.assignments, in: snapshot, yieldingTo: self.book(unconfirmed, in: published))
         for place in published.plan.reservations.filter({ $0.standIn == nil }).flatMap(\.places)
         where self.place(place, in: snapshot) != nil {
@@ -69,7 +67,6 @@ struct PlannedPods {
                 continue
             }
             self.all[pod].knownDevices.removeAll(where: \.isAssumed)
-            self.fillPlan?.note(self.all[pod], isBound: true, in: snapshot)
             self.assigned.insert(assignment.pod)
         }
     }

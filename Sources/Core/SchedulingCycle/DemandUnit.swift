@@ -94,6 +94,9 @@ struct DemandUnit {
         self.dependsOnOthers = dependsOnOthers
     }
 
+    /// Nil for a gang.
+    var singlePod: Int? { if case .pod(let pod) = self.subject { pod } else { nil } }
+
     func precedes(_ other: DemandUnit) -> Bool { self.order.precedes(other.order) }
 
     /// One unit for each pod, the highest priority first, if the pods do not need each other. Otherwise only this unit.

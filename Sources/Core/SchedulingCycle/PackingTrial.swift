@@ -58,7 +58,7 @@ package struct PackingTrial {
     /// Only the decisions: the reports of a whole plan would take more memory than the cluster. Nil if the verifier
     /// refuses them.
     private func plan(_ cluster: ClusterSnapshot) -> Plan? {
-        var facts = Planner.prepared(SolverState(cluster), following: nil)
+        var facts = Planner.prepared(SolverState(cluster))
         let snapshot = facts.snapshot
         return try? PlacementRound(&facts, self.configuration, QueueMemory(), atSeconds: 0) { _, _ in snapshot }.plan
     }

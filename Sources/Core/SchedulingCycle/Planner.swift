@@ -1,4 +1,4 @@
-package import PlacementSolver
+import PlacementSolver
 public import PlacementVerifier
 public import SchedulingModel
 
@@ -37,7 +37,7 @@ public struct Planner: Sendable {
         _ snapshot: ClusterSnapshot, on compiled: inout CompiledCluster, after changes: SnapshotChanges? = nil,
         atSeconds now: Int64
     ) throws(RefusedPlan) -> Plan {
-        try self.verifiedPlan(compiled.facts(of: snapshot, after: changes), following: nil, atSeconds: now)
+        try self.verifiedPlan(compiled.facts(of: snapshot, after: changes), atSeconds: now)
     }
 
     /// Like `plan(_:on:after:atSeconds:)` at an unknown time.
@@ -47,28 +47,19 @@ public struct Planner: Sendable {
         try self.plan(snapshot, on: &compiled, after: changes, atSeconds: 0)
     }
 
-    /// Like `plan(_:on:after:atSeconds:)`, with a fill plan that was computed earlier for the same nodes.
-    package func plan(
-        _ snapshot: ClusterSnapshot, on compiled: inout CompiledCluster, following fillPlan: KeptFillPlan?,
-        atSeconds now: Int64
-    ) throws(RefusedPlan) -> Plan {
-        try self.verifiedPlan(compiled.facts(of: snapshot, after: nil), following: fillPlan, atSeconds: now)
-    }
-
     private func verifiedPlan(
-        _ facts: SolverState, following fillPlan: KeptFillPlan?, atSeconds now: Int64
+        _ facts: SolverState, atSeconds now: Int64
     ) throws(RefusedPlan) -> Plan {
-        let facts = Self.prepared(facts, following: fillPlan)
+        let facts = Self.prepared(facts)
         let verifier = PlacementVerifier(snapshot: facts.snapshot)
         return try self.plan(facts, atSeconds: now) { plan in
             verifier.violations(in: plan) + verifier.violations(ofReservationsIn: plan, atSeconds: now)
         }
     }
 
-    static func prepared(_ facts: SolverState, following fillPlan: KeptFillPlan?) -> SolverState {
+    static func prepared(_ facts: SolverState) -> SolverState {
         var facts = facts
         facts.deallocateAbandonedClaims()
-        if let fillPlan { facts.follow(fillPlan) }
         return facts
     }
 

@@ -33,8 +33,7 @@ public struct PlannerConfiguration: Hashable, Sendable {
     var explains = true
     /// Whether a debug build recounts the solver's state after each placement, which takes quadratic time.
     var recountsEachStep = true
-    /// Whether a plan computes fill plans and repacks nodes for its own pending pods. If not, it follows the fill plan
-    /// that it is given, or packs by best fit.
+    /// Whether a plan computes fill plans and repacks nodes for its own pending pods. If not, it places them one by one.
     package var computesFillPlans = true
 
     public init() {}

@@ -34,7 +34,6 @@ extension PlanningCycle {
         self.releaseExtraMembers(of: group)
         self.explainer.forget(pods.filter { self.state.node(of: $0) != nil })
         self.explainer.forgetRefusals()
-        self.fillPlanIsDue = true
         self.extraMembers.add(group, pods)
         for gang in self.extraMembers.gangs { self.placeGroup(gang.group, gang.pods) }
         // The plan lists the members of a gang together.

@@ -43,7 +43,6 @@ extension PlanningCycle {
                 idle += 1
             }
         }
-        self.fillPlanIsDue = true
         guard hasGained else { return waiting }
         return self.settled(units, singles: singles, since: start)
     }

@@ -9,9 +9,6 @@ struct PlanningCycle {
     var placedPods: [Int] = []
     /// The cluster before any decision. Empty in a cycle that only decides.
     private var facts = SolverState.empty
-    /// Whether the fill plan, which packs the single pods in advance (see `planFill`), must be computed again. True at
-    /// the start, and after gangs, reservations or repacking have changed the free capacity.
-    var fillPlanIsDue = true
     var explainer: Explainer
     let rules: QueueRules
     var memory = QueueMemory()
@@ -19,8 +16,6 @@ struct PlanningCycle {
     var holds = NodeHolds()
     /// The stand-ins whose priority has not had its turn yet. The highest priority is last.
     var unreservedStandIns: [DemandUnit] = []
-    /// Pending pods whose turn has not come. The fill plan keeps no places for them.
-    var passedPods: Set<Int> = []
     private(set) var lowestPendingPriority = Int.max
     var preemption: PreemptionRecord
     var preemptionLimitReached = false
@@ -44,6 +39,7 @@ struct PlanningCycle {
         self.state = consume state
         self.state.nowSeconds = now
         self.state.compileShapesOfDemand()
+        self.state.forecastBatch()
         self.configuration = configuration
         self.explainer = Explainer(facts: .empty, configuration: configuration, rules: self.rules)
         self.preemption = PreemptionRecord(self.state.snapshot, configuration)
@@ -88,7 +84,7 @@ struct PlanningCycle {
 
     /// Tries each unit of one priority once. Returns those that found no node.
     private mutating func placed(_ units: ArraySlice<DemandUnit>, priority: Int) -> [DemandUnit] {
-        if self.reservations.reserve(ahead: priority, in: &self.state) { self.fillPlanIsDue = true }
+        self.reservations.reserve(ahead: priority, in: &self.state)
         self.extraMembers.removeAll()
         self.reserveForStandIns(downTo: priority)
         let units = self.servingGuarantees(self.replacingStandIns(by: self.followingMoves(units)))
@@ -100,11 +96,25 @@ struct PlanningCycle {
 
     /// Packs units of one priority, in their order. Returns those that found no node.
     ///
-    /// That takes two passes, guided by the fill plan, which packs the single pods in advance. The first pass
+    /// That takes two passes, if a fill plan packs the single pods in advance (see `planBatch`). The first pass
     /// places nominated pods, gangs, and the pods that have a place in the fill plan. The second pass places the other
     /// pods where they disturb the fill plan least.
     mutating func packed(_ units: ArraySlice<DemandUnit>) -> [DemandUnit] {
-        let others = units.filter { !self.placeChecked($0, keptPlacesOnly: true) }
+        defer { self.state.forgetFillPlan() }
+        var isPlanDue = self.configuration.computesFillPlans
+        var others: [DemandUnit] = []
+        for (position, unit) in zip(units.indices, units) {
+            if isPlanDue, unit.singlePod != nil, !unit.isNominated {
+                self.state.planBatch(of: (others + units[position...]).compactMap(\.singlePod))
+                isPlanDue = false
+            }
+            let start = self.state.checkpoint
+            if !self.placeChecked(unit, keptPlacesOnly: true) { others.append(unit) }
+            // A gang may have taken planned places.
+            if unit.singlePod == nil, self.state.checkpoint != start {
+                isPlanDue = self.configuration.computesFillPlans
+            }
+        }
         let waiting = others.filter { !self.placeChecked($0, keptPlacesOnly: false) }
         return self.refilled(units, waiting: waiting)
     }
@@ -138,7 +148,6 @@ struct PlanningCycle {
 
     /// Places the pod where the fill plan reserves capacity for it, or on the best node if there is no fill plan.
     private mutating func placeWhereKept(_ pod: Int) -> Bool {
-        if self.fillPlanIsDue { self.planFill() }
         guard self.state.hasFillPlan else { return self.placeSingle(pod) }
         guard let candidate = self.state.keptNode(for: pod) else { return false }
         self.place(pod, candidate)
@@ -177,7 +186,6 @@ struct PlanningCycle {
         if let key, outcome == .noRoom { self.refusedGangs[key] = self.state.checkpoint }
         if case .satisfied(let placed) = outcome {
             self.placedPods += placed
-            self.fillPlanIsDue = self.fillPlanIsDue || !placed.isEmpty
             self.explainer.forget(placed)
         }
         let waiting = pods.filter { self.state.node(of: $0) == nil }

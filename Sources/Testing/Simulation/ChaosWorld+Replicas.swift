@@ -118,7 +118,7 @@ extension ChaosWorld {
         if self.replicas[index].isAlive {
             self.answerRequests(output.statusWrites, of: index)
             self.scheduleWake(index)
-            self.startJobs(of: index)
+            self.startAnalysis(of: index)
         }
         for case let plan? in [self.replicas[index].loop.placements, self.replicas[index].loop.published] {
             if case .refused(let violations) = plan.verdict {

@@ -11,9 +11,9 @@ struct ChaosWorld {
         /// A replica's deadline has come.
         case wake(Int, generation: Int)
         /// A result of slow work reaches a replica.
-        case receive(Int, generation: Int, JobResult)
-        /// A replica may start the next slow work of a kind.
-        case endJob(Int, generation: Int, Job)
+        case receive(Int, generation: Int, AnalysisResult)
+        /// A replica may start its next analysis.
+        case endAnalysis(Int, generation: Int)
         /// A call reaches the API server.
         case land(Call)
         case reply(Int, generation: Int, ActionID, ActionResult)
@@ -203,7 +203,7 @@ struct ChaosWorld {
         case .deliverToScheduler(let change): self.deliverToScheduler(change)
         case .wake(let replica, let generation): self.wake(replica, generation)
         case .receive(let replica, let generation, let result): self.receive(result, by: replica, generation)
-        case .endJob(let replica, let generation, let job): self.end(job, of: replica, generation)
+        case .endAnalysis(let replica, let generation): self.endAnalysis(of: replica, generation)
         case .land(let call): self.land(call)
         case .reply(let replica, let generation, let id, let result): self.reply(replica, generation, id, result)
         case .landPool(let call): self.land(call)

@@ -18,7 +18,7 @@ struct SimulatedReplica {
     /// The `kindIndex` of the watch that delivers nothing.
     var failingWatch: Int?
     var wakeAtMillis: Int64?
-    var runningJobs: Set<ChaosWorld.Job> = []
+    var isAnalyzing = false
     /// How far the process's clock is ahead of the simulation's, after suspensions and jumps.
     var clockOffset: Int64 = 0
     /// UIDs of the pods whose release or binding the process has requested.
@@ -50,7 +50,7 @@ struct SimulatedReplica {
     func owns(_ token: String) -> Bool { token.hasPrefix(self.loop.configuration.tokenPrefix + "-") }
 
     mutating func forgetActions() {
-        self.runningJobs = []
+        self.isAnalyzing = false
         self.committed = [:]
         self.evicted = [:]
         self.calls = [:]

@@ -48,7 +48,6 @@ package struct Analysis: Sendable {
 package struct AnalysisRequest: Sendable {
     let number: UInt64
     let loop: ControlLoop
-    let fillPlan: KeptFillPlan?
     let isNews: Bool
     let time: Instant
 
@@ -61,14 +60,12 @@ package struct AnalysisRequest: Sendable {
         var configuration = loop.plannerConfiguration
         // The placer has taken what fits, so there is no batch to pack. A dry run shows the batch as `berth plan` does.
         configuration.computesFillPlans = loop.configuration.isDryRun
-        let hasSameNodes = changes.map { $0.nodes.isEmpty && $0.removedNodes.isEmpty } ?? false
-        let fillPlan = hasSameNodes && !configuration.computesFillPlans ? self.fillPlan : nil
         var outcome: PlanOutcome
         do throws(RefusedPlan) {
             let seconds = loop.configuration.wallTime(at: self.time).seconds
             outcome = PlanOutcome(
                 try Planner(configuration: configuration).plan(
-                    snapshot, on: &loop.compiled, following: fillPlan, atSeconds: seconds))
+                    snapshot, on: &loop.compiled, atSeconds: seconds))
         } catch {
             outcome = PlanOutcome(error)
         }

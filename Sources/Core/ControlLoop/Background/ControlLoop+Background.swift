@@ -1,4 +1,4 @@
-package import SchedulingCycle
+import SchedulingCycle
 import SchedulingModel
 
 /// The slow work of a loop that `worksInBackground`. The caller takes a request when it has time, runs it on another
@@ -15,7 +15,6 @@ extension ControlLoop {
         !self.moves.delayedGangs(self.now).isEmpty
             || self.placementOutcome?.plan.reservations.contains { !$0.lateBorrowers.isEmpty } == true
     }
-    package var wantsFillPlan: Bool { self.placer.wantsFillPlan }
 
     /// Asks for an analysis because something that only its report shows has changed.
     package mutating func requestAnalysis() {
@@ -33,18 +32,11 @@ extension ControlLoop {
         view.published = nil
         view.advanceClock(toMillis: time)
         return AnalysisRequest(
-            number: number, loop: view, fillPlan: self.placer.fillPlan, isNews: isNews, time: view.lastMillis)
+            number: number, loop: view, isNews: isNews, time: view.lastMillis)
     }
 
     /// The next `apply` acts on the analysis and publishes it.
     package mutating func receive(_ analysis: Analysis) { self.analyses.receive(analysis) }
-
-    /// Nil unless `wantsFillPlan`.
-    package mutating func takeFillRequest() -> FillRequest? {
-        self.wantsFillPlan ? self.placer.fillRequest(for: self.kept.snapshot) : nil
-    }
-
-    package mutating func receive(_ result: FillResult) { self.placer.take(result) }
 
     mutating func publishReceivedAnalysis(_ now: Instant) {
         guard let analysis = self.analyses.takeResult() else { return }

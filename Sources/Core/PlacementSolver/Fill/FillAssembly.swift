@@ -6,8 +6,6 @@ struct FillAssembly {
     private let builder: FillProblemBuilder
     private let state: SolverState
     private let configuration: FillConfiguration
-    private let pendingCount: Int
-    private let knownCount: Int
     private var problem: FillProblem
     private let nodesWithoutRoom: [Int32]
     private var places: [[FillPlan.Place]]
@@ -24,8 +22,6 @@ struct FillAssembly {
         self.builder = builder
         self.state = state
         self.configuration = configuration
-        self.pendingCount = pending.devicePodCount
-        self.knownCount = mix.devicePodCount
         (self.problem, self.nodesWithoutRoom) = builder.problem()
         self.places = Array(repeating: [], count: self.problem.shapes.count)
         self.slack = []
@@ -53,24 +49,12 @@ struct FillAssembly {
         planner.run()
         for pattern in planner.rounded() { self.keep(pattern.items, on: pattern.node) }
         for shape in self.places.indices { self.sortPlaces(of: shape) }
-        var plan = FillPlan(
+        return FillPlan(
             number: number, problem: self.problem, podCount: self.state.occupancy.places.nodeByPod.count,
-            expectedPods: expectedPods, pendingCount: self.pendingCount,
+            expectedPods: expectedPods,
             solverShapeCount: self.state.classes.shapes.count,
             solverRowCount: self.state.cluster.rowCount, prices: planner.prices, places: self.places, slack: self.slack,
             unitSlack: self.unitSlack)
-        // The plan mixes the shapes on every node, so a burst of one shape would open a node for each pod. That is worth its
-        // price only for shapes that need each other, in a cluster that is filling.
-        plan.yieldsToUsedNodes =
-            plan.hasSpareCapacity && (self.areAllShapesEasy || expectedPods >= 10 * Double(self.knownCount))
-        return plan
-    }
-
-    /// Whether only devices can run out: no pod takes a fraction, or more of another resource than its devices' share.
-    private var areAllShapesEasy: Bool {
-        zip(self.problem.shapes, self.problem.dominantShares).allSatisfy { shape, share in
-            shape.device == .none || shape.device != .part && share <= shape.value * 1.01
-        }
     }
 
     private func startingPrices(_ previous: FillPlan) -> [Double] {

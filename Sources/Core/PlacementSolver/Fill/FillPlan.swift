@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Places on nodes that are reserved for expected pods, by shape.
+/// Places on nodes that are reserved for a batch of pods, by shape.
 ///
 /// A place is only a preference: any pod may still go to any node where it fits. Pods first use the places of their own
 /// shape, then those of a similar one. A pod that uses no place reduces its node's slack. Slack is the free capacity
@@ -24,25 +24,18 @@ struct FillPlan: Sendable {
     /// The number of this plan among the plans of one state.
     let number: Int32
 
-    private(set) var problem: FillProblem
+    let problem: FillProblem
     /// The position in `problem.shapes` for each solver shape; -1 for a shape unknown to the plan. Newer shapes are
     /// beyond the end.
-    private var positionByShape: [Int32]
+    private let positionByShape: [Int32]
     /// The position in `problem.resourceRows` for each solver row; -1 for a row that the plan ignores.
-    private var planRowBySolverRow: [Int32]
+    private let planRowBySolverRow: [Int32]
     /// The value of one more expected pod of each shape. The next plan starts from these prices.
     let prices: [Double]
     /// The total value of all places when the plan was made, in devices.
     let plannedValue: Double
     /// The number of pods expected to arrive until no free devices are left.
     let expectedPods: Double
-    /// How many pods with devices are known to be pending. The others are only expected.
-    private let pendingCount: Int
-    /// Whether a pod that is easy to pack takes a node in use before the empty node of its planned place.
-    var yieldsToUsedNodes = false
-    var isEstimate: Bool { self.pendingCount == 0 && !self.isNone }
-    /// Whether the pending pods leave so much capacity that they need not be packed as planned.
-    var hasSpareCapacity: Bool { self.expectedPods >= 2 * Double(self.pendingCount) }
 
     /// The places of each shape in `problem.shapes`, best place first.
     private(set) var places: [[Place]]
@@ -57,14 +50,12 @@ struct FillPlan: Sendable {
     private(set) var unitSlack: [Int32]
     /// For each solver shape, the similar shapes whose places it can use. Nil until first needed.
     private var substitutes: [[Int]?] = []
-    /// Finds the position in `problem.shapes` of a pod. Nil for a plan that stays in the state that made it.
-    var keys: EqualPods<PodDemand>?
 
     /// - Parameters:
     ///   - places: By shape, in order of preference.
     ///   - slack, unitSlack: The free capacity that is not in `places`.
     init(
-        number: Int32, problem: FillProblem, podCount: Int, expectedPods: Double, pendingCount: Int,
+        number: Int32, problem: FillProblem, podCount: Int, expectedPods: Double,
         solverShapeCount: Int, solverRowCount: Int, prices: [Double], places: [[Place]], slack: [Int64],
         unitSlack: [Int32]
     ) {
@@ -75,7 +66,6 @@ struct FillPlan: Sendable {
         self.problem = problem
         self.placeByPod = Array(repeating: nil, count: podCount)
         self.expectedPods = expectedPods
-        self.pendingCount = pendingCount
         self.positionByShape = positions
         self.prices = prices
         self.places = places
@@ -110,7 +100,6 @@ struct FillPlan: Sendable {
         self.prices = []
         self.plannedValue = 0
         self.expectedPods = 0
-        self.pendingCount = 0
         self.places = []
         self.takenPrefix = []
         self.slack = []
@@ -137,28 +126,6 @@ struct FillPlan: Sendable {
     }
 
     func need(_ shape: Int, row: Int) -> Int64 { self.problem.needs[shape * self.problem.resourceRows.count + row] }
-
-    // MARK: Another state
-
-    /// Forgets the numbers of shapes and resources, because the plan moves to another state of the same nodes.
-    ///
-    /// - Parameter resourceRows: The new state's row for each of the plan's resources; -1 if it has none.
-    mutating func renumber(resourceRows: [Int], solverRowCount: Int, podCount: Int) {
-        self.problem.resourceRows = resourceRows
-        self.planRowBySolverRow = Self.planRows(resourceRows, solverRowCount: solverRowCount)
-        self.placeByPod.resize(to: podCount, with: nil)
-        self.positionByShape = []
-        self.substitutes = []
-    }
-
-    /// Forgets which pods use the places that are taken.
-    mutating func forgetPods() { self.placeByPod = [] }
-
-    /// Looks up the next shape of the state to which the plan has moved.
-    mutating func addShape(of example: PodState) {
-        guard self.keys != nil else { return }
-        self.positionByShape.append(Int32(self.keys?.number(of: 0, in: [example]) ?? -1))
-    }
 
     // MARK: Taking places
 
@@ -188,7 +155,7 @@ struct FillPlan: Sendable {
         return reference
     }
 
-    mutating func setTaken(_ reference: PlaceReference, _ isTaken: Bool) {
+    private mutating func setTaken(_ reference: PlaceReference, _ isTaken: Bool) {
         let (shape, index) = (Int(reference.shape), Int(reference.index))
         self.places[shape][index].isTaken = isTaken
         let sign: Int64 = isTaken ? 1 : -1
@@ -211,12 +178,8 @@ struct FillPlan: Sendable {
     @inline(__always)
     mutating func book(node: Int, solverRow: Int, amount: Int64) {
         let row = Int(self.planRowBySolverRow[solverRow])
-        if row >= 0 { self.book(node: node, planRow: row, amount: amount) }
-    }
-
-    @inline(__always)
-    mutating func book(node: Int, planRow: Int, amount: Int64) {
-        let position = node * self.problem.resourceRows.count + planRow
+        guard row >= 0 else { return }
+        let position = node * self.problem.resourceRows.count + row
         self.slack[position] = self.slack[position].addingSaturated(amount)
     }
 

@@ -57,7 +57,7 @@ struct FillItem: Hashable {
 struct FillProblem {
     var shapes: [FillShape]
     /// Rows of the solver's matrix of free amounts that any of the shapes requests.
-    var resourceRows: [Int]
+    let resourceRows: [Int]
     /// `needs[shape * resourceRows.count + row]`, in the resource's unit.
     let needs: [Int64]
     /// For each entry of `resourceRows`, the cluster's allocatable amount divided by its number of devices. Differences
@@ -80,14 +80,4 @@ struct FillProblem {
     var nodesByResidual: [[Int32]]
     /// For each entry in `residuals` the patterns of an earlier plan that still fit.
     var keptByResidual: [[[FillItem]]]
-
-    /// The nodes that allow a shape which `node` does not allow.
-    func nodesThatAllowOtherShapes(than node: Int) -> [Int] {
-        let own = self.classByNode[node] >= 0 ? self.classes[Int(self.classByNode[node])].isAllowed : nil
-        let allowsOthers = self.classes.map { other in
-            own.map { zip(other.isAllowed, $0).contains { $0 && !$1 } } ?? true
-        }
-        guard allowsOthers.contains(true) else { return [] }
-        return self.classByNode.indices.filter { self.classByNode[$0] >= 0 && allowsOthers[Int(self.classByNode[$0])] }
-    }
 }

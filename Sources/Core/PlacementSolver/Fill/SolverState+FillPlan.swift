@@ -22,8 +22,7 @@ extension SolverState {
         for shape in plan.problem.shapes { self.rememberSubstitutes(ofShape: shape.shape) }
     }
 
-    /// Removes the plan. `bestNode` then packs by free capacity alone.
-    @available(*, deprecated, message: "An update removes the fill plan.")
+    /// Removes the plan. `bestNode` then packs one pod at a time.
     public mutating func forgetFillPlan() { self.fillPlan = .none }
 
     /// Whether places are reserved for expected pods.

@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Chooses the node while a fill plan reserves places for expected pods.
+/// Chooses the node while a fill plan reserves places for a batch of pods.
 extension NodeSearch {
     /// The maximum number of unused places examined for a pod's own shape, and for each similar shape.
     private static let ownPlaceLimit = 64

@@ -63,82 +63,25 @@ struct NodeSearch {
         if state.classes.shapes[self.shape].claims.tellNodesApart {
             return self.nodeByClaims(in: candidates, &state)
         }
-        guard let packed = self.packedNode(in: candidates, &state) else { return nil }
-        return self.refined(packed, in: candidates, &state)
-    }
-
-    /// The packed node, or one that leaves more to gangs or to pods of other sizes, or that suits the pod better.
-    fileprivate func refined(_ packed: Candidate, in candidates: NodeBitset, _ state: inout SolverState) -> Candidate {
-        let spared = self.nodeThatSparesRacks(insteadOf: packed, in: candidates, &state) ?? packed
-        let found =
-            self.nodeApartFromReplicas(insteadOf: spared, in: candidates, &state)
-            ?? self.nodeWithImage(insteadOf: spared, in: candidates, &state) ?? spared
-        return self.nodeWithSimilarSizes(insteadOf: found, in: candidates, state) ?? found
-    }
-
-    /// The node that the fill plan suggests, or else the fullest.
-    private func packedNode(in candidates: NodeBitset, _ state: inout SolverState) -> Candidate? {
         if state.hasFillPlan, !state.classes.rules[self.shape].claimsDevices {
-            guard let planned = self.nodeByFillPlan(in: candidates, &state) else { return nil }
-            return self.nodeThatSparesEmptyNodes(insteadOf: planned, in: candidates, &state) ?? planned
+            return self.nodeByFillPlan(in: candidates, &state)
         }
-        if state.classes.rules[self.shape].mayShareDevices {
+        return self.packedNode(in: candidates, &state)
+    }
+
+    /// A slot or fraction uses devices that are configured for sharing before it takes a whole one.
+    private func packedNode(in candidates: NodeBitset, _ state: inout SolverState) -> Candidate? {
+        // The nodes of a gang are chosen for the gang as a whole.
+        let isMember = state.groups.topGroupByPod[self.pod] >= 0
+        func node(in nodes: NodeBitset) -> Candidate? {
+            isMember ? self.fullestNode(in: nodes, state) : self.cheapestNode(in: nodes, &state)
+        }
+        if state.classes.rules[self.shape].mayShareDevices, !state.classes.shapes[self.shape].sharedNodes.isEmpty {
             var shared = candidates
             shared.formIntersection(state.classes.shapes[self.shape].sharedNodes)
-            if !shared.isEmpty, let found = self.fullestNode(in: shared, state) { return found }
+            if let found = node(in: shared) { return found }
         }
-        return self.fullestNode(in: candidates, state)
-    }
-
-    private func fullestNode(in candidates: NodeBitset, _ state: SolverState) -> Candidate? {
-        var found: Candidate?
-        self.offerNodes(in: candidates, state) { candidate in
-            found = candidate
-            return true
-        }
-        return found
-    }
-
-    /// Passes each node on which the pod fits to `isTaken`, until that returns true. A fraction first tries devices in
-    /// use, fullest first. The order is then: fewest free units, lowest level of free CPU, lowest index.
-    @inline(__always)
-    func offerNodes(in candidates: NodeBitset, _ state: SolverState, isTaken: (Candidate) -> Bool) {
-        let rule = state.classes.rules[self.shape]
-        let checksNeighbours = state.needsNeighbourCheck(self.pod, self.shape)
-        let fits = { (node: Int) -> Bool in
-            guard state.amountsFit(self.shape, on: node), state.portsAndVolumesFit(self.shape, on: node) else {
-                return false
-            }
-            if checksNeighbours, !state.neighboursAllow(self.pod, self.shape, on: node) { return false }
-            guard let held = state.chooseDevices(self.pod, self.shape, on: node) else { return false }
-            return isTaken(Candidate(node: node, held: held))
-        }
-        let (row, level) = (Int(rule.poolRow), Int(rule.level))
-        if rule.claimsDevices, !state.claims.isEmpty {
-            // Nodes with a device plugin for the resource that a claim replaces come first.
-            if row >= 0,
-                state.occupancy.indexes.units[row].firstFit(
-                    units: Int(rule.unitsNeeded), level: level, allowed: candidates, fits: fits) != nil
-            {
-                return
-            }
-            let others = Int(rule.claimedUnits)
-            _ = state.occupancy.indexes.claimable.firstFit(units: others, level: level, allowed: candidates, fits: fits)
-            return
-        }
-        guard row >= 0 else {
-            _ = state.occupancy.indexes.bystanders.firstFit(units: 0, level: level, allowed: candidates, fits: fits)
-            return
-        }
-        if rule.isFraction {
-            let size = max(0, rule.device.thousandthsPerDevice)
-            if state.occupancy.indexes.parts[row]?.firstFit(size: size, allowed: candidates, fits: fits) != nil {
-                return
-            }
-        }
-        // A fractional request that fits on no partly used device needs an idle one.
-        let units = rule.isFraction ? 1 : Int(rule.unitsNeeded)
-        _ = state.occupancy.indexes.units[row].firstFit(units: units, level: level, allowed: candidates, fits: fits)
+        return node(in: candidates)
     }
 
     private func preferredNode(in candidates: NodeBitset, _ state: inout SolverState) -> Candidate? {
@@ -151,6 +94,12 @@ struct NodeSearch {
         guard !fitting.isEmpty else { return nil }
         let preferences = NodePreferences(state.snapshot.pods[self.pod].constraints)
         let scores = preferences.scores(of: fitting.map(\.node), for: self.pod, &state)
+        if state.groups.topGroupByPod[self.pod] < 0, !state.classes.shapes[self.shape].prefersEmptyNodes {
+            let highest = scores.max()
+            var preferred = NodeBitset(capacity: state.nodeCount)
+            for (candidate, score) in zip(fitting, scores) where score == highest { preferred.insert(candidate.node) }
+            return self.packedNode(in: preferred, &state)
+        }
         let sharesByNature = state.classes.rules[self.shape].mayShareDevices
         let sharedNodes = state.classes.shapes[self.shape].sharedNodes
         let sign = state.classes.shapes[self.shape].prefersEmptyNodes ? -1 : 1
@@ -169,27 +118,24 @@ struct NodeSearch {
 extension SolverState {
     /// The best node for one pod, or nil if it currently fits on none.
     ///
-    /// Without preferences the pod goes to the node that is left with the fewest free devices (best fit). Ties go to
-    /// the node with the lowest level of free CPU, then to the lowest index. A slot or fraction uses devices configured
-    /// for sharing before a whole one. A pod without devices uses nodes without devices first, then those with the
-    /// fewest free ones. On cards that a device plugin picks, a single pod prefers a node with pods of its own size.
+    /// A single pod takes the node with the lowest `PackingCost`, and a member of a gang the fullest node. If there is a fill
+    /// plan, its places come first. A slot or fraction uses devices configured for sharing before a whole one. A pod
+    /// without devices uses nodes without devices first.
     ///
-    /// With preferences (preferred affinity, soft taints, ScheduleAnyway spread) the highest score wins. Ties go to
-    /// nodes with shared devices for a slot or fraction, then to the fewest free devices, then to the lowest index. A
-    /// pod with a nominated node goes there if it fits.
+    /// With preferences (preferred affinity, soft taints, ScheduleAnyway spread) only the nodes with the highest score
+    /// are compared. A pod with a nominated node goes there if it fits.
     ///
     /// A single pod with devices uses recently repaired nodes first, and unhealthy nodes last. See `RiskTiers`.
     /// Before all that, a pod with a known run time tries the nodes that last long enough. See `lastingNodes`.
     ///
     /// - Parameter allowed: The nodes to consider; nil for all.
-    /// - Complexity: Nearly constant for the first fitting node of the fullest bucket. O(*n*) with preferences.
+    /// - Complexity: A few nodes for each bucket of an index, whatever the size of the cluster. O(*n*) with preferences.
     public mutating func bestNode(for pod: Int, in allowed: NodeBitset? = nil) -> Candidate? {
         NodeSearch(pod: pod, shape: self.shape(of: pod)).bestNode(in: allowed, &self)
     }
 
     /// The place that the fill plan reserves for pods of exactly this shape. Nil if no unused place on a
-    /// healthy node fits, or if the pod has preferences or a nominated node. A recently repaired node comes first,
-    /// and the last empty nodes are spared.
+    /// healthy node fits, or if the pod has preferences or a nominated node. A recently repaired node comes first.
     public mutating func keptNode(for pod: Int) -> Candidate? {
         let shape = self.shape(of: pod)
         guard !self.classes.rules[shape].hasPreferences, self.snapshot.pods[pod].nominatedNode == nil else {
@@ -200,9 +146,6 @@ extension SolverState {
         let allowed = search.lastingNodes(among: suitable, self) ?? suitable
         let healthy = search.healthyNodes(among: allowed, self)
         if let healthy, let repaired = search.repairedNode(in: healthy, self) { return repaired }
-        let candidates = healthy ?? allowed
-        guard let place = search.ownPlace(in: candidates, self) else { return nil }
-        let packed = search.nodeThatSparesEmptyNodes(insteadOf: place, in: candidates, &self) ?? place
-        return search.refined(packed, in: candidates, &self)
+        return search.ownPlace(in: healthy ?? allowed, self)
     }
 }

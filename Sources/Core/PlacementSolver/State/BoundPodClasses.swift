@@ -18,6 +18,7 @@ struct BoundPodClasses: Sendable {
         let claimsDevices: Bool
         /// Whether the API reports the held devices.
         let knowsDevices: Bool
+        let traits: PodMix.Traits
     }
 
     private struct Key: PodClassKey {
@@ -65,7 +66,7 @@ struct BoundPodClasses: Sendable {
                 requests: start..<self.rows.count, device: DeviceDemandRule(first ?? nothing),
                 poolRow: Int32(first.flatMap { poolRowByResource[$0.resource] } ?? -1),
                 deviceRequestCount: Int32(pod.deviceRequests.count), holdsPortsOrVolumes: pod.holdsPortsOrVolumes,
-                claimsDevices: pod.claimsDevices, knowsDevices: key.knowsDevices))
+                claimsDevices: pod.claimsDevices, knowsDevices: key.knowsDevices, traits: PodMix.Traits(pod)))
         return Int32(self.equalPods.add(key, fingerprint: fingerprint))
     }
 }

@@ -14,6 +14,8 @@ struct ClusterTables: Sendable {
     private(set) var allocatable: [Int64]
     /// The row whose free amount orders nodes with equal free devices: CPU, or `pods` if no pod requests CPU.
     let levelRow: Int
+    /// The row of memory, or that of `pods` if no pod requests memory.
+    let memoryRow: Int
     let poolRowByResource: [ResourceName: Int]
     /// Extended resources that claims replace on nodes without a device plugin. On those nodes the amount is unlimited.
     let replacedResources: Set<ResourceName>
@@ -42,6 +44,7 @@ struct ClusterTables: Sendable {
         self.rowCount = self.resources.count
         self.rowByResource = Dictionary(uniqueKeysWithValues: self.resources.enumerated().map { ($1, $0) })
         self.levelRow = self.rowByResource[.cpu] ?? 0
+        self.memoryRow = self.rowByResource[.memory] ?? 0
         self.allocatable = [Int64](repeating: 0, count: self.rowCount * nodes.count)
         self.nodeKinds = NodeKinds(nodes)
         self.poolRowByResource = Dictionary(uniqueKeysWithValues: zip(self.nodeKinds.poolResources.sorted(), 0...))

@@ -9,6 +9,8 @@ struct DeviceTable: Sendable {
     private var rules: [DeviceRule] = []
     /// The solver's row of each kind's resource.
     private(set) var rowByKind: [Int32] = []
+    /// The number of devices of each kind on the present nodes.
+    private(set) var countByKind: [Int] = []
     private var numberByKind: [DevicePool: Int32] = [:]
     /// In the order in which the node lists them. A pool keeps its number when other nodes join or leave.
     private var poolsByNode: [Range<Int32>] = []
@@ -25,6 +27,7 @@ struct DeviceTable: Sendable {
     init(_ nodeKinds: NodeKinds, rowByResource: [ResourceName: Int]) {
         let kinds = nodeKinds.examples.map { self.kinds(of: $0.devicePools, rowByResource) }
         self.poolsByNode = nodeKinds.kindByNode.map { self.appendPools(kinds[Int($0)]) }
+        self.count(self.kindByPool, sign: 1)
     }
 
     // MARK: Nodes
@@ -33,12 +36,18 @@ struct DeviceTable: Sendable {
         let kinds = self.kinds(of: pools, rowByResource)
         let numbers = self.vacantPools[kinds]?.popLast() ?? self.appendPools(kinds)
         self.poolsByNode.insert(numbers, at: node)
+        self.count(kinds, sign: 1)
     }
 
     /// - Precondition: The node's devices are idle.
     mutating func remove(_ node: Int) {
         let kinds = Array(self.kindByPool[self.pools(of: node)])
         self.vacantPools[kinds, default: []].append(self.poolsByNode.remove(at: node))
+        self.count(kinds, sign: -1)
+    }
+
+    private mutating func count(_ kinds: [Int32], sign: Int) {
+        for kind in kinds { self.countByKind[Int(kind)] += sign * max(0, self.kinds[Int(kind)].deviceCount) }
     }
 
     private mutating func kinds(of pools: [DevicePool], _ rowByResource: [ResourceName: Int]) -> [Int32] {
@@ -46,6 +55,7 @@ struct DeviceTable: Sendable {
             if let known = self.numberByKind[pool] { return known }
             self.numberByKind[pool] = Int32(self.kinds.count)
             self.kinds.append(pool)
+            self.countByKind.append(0)
             self.rules.append(DeviceRule(pool))
             self.rowByKind.append(Int32(rowByResource[pool.resource] ?? -1))
             return Int32(self.kinds.count - 1)
@@ -203,6 +213,20 @@ struct DeviceTable: Sendable {
         let memory = self.rule(of: pool).memoryMiBPerDevice - load.missingMiB
         guard memory > 0 else { return max(0, 1000 - load.thousandths) }
         return Int32(clamping: max(0, memory - load.memoryMiB) * 1000 / memory)
+    }
+
+    /// The least that a fraction needs of any device of its row, by the measure of `mostLeft`.
+    func leastThousandths(of shape: ShapeRule) -> Int32 {
+        var least: Int32 = 1000
+        for kind in self.rules.indices where self.rowByKind[kind] == shape.poolRow && self.countByKind[kind] > 0 {
+            let memory = self.rules[kind].memoryMiBPerDevice
+            if memory > 0, shape.device.memoryMiBPerDevice >= 0 {
+                least = min(least, Int32(min(1000, 1000 * Double(shape.device.memoryMiBPerDevice) / Double(memory))))
+            } else {
+                least = min(least, max(0, shape.device.thousandthsPerDevice))
+            }
+        }
+        return least
     }
 
     /// The ledger of a pool, for reports and rejection reasons.

@@ -119,21 +119,41 @@ struct FreeUnitIndex: Sendable {
 
     // MARK: Finding
 
+    func level(ofNode node: Int) -> Int { Int(max(0, self.bucketByNode[node])) % Self.levelCount }
+
     /// The first node for which `fits` holds, among `allowed` nodes with at least `units` free units and at least the
     /// CPU level `level`. The order is: fewest free units, then lowest CPU level, then lowest index.
     @inline(__always)
     func firstFit(units: Int, level: Int, allowed: NodeBitset, fits: (Int) -> Bool) -> Int? {
+        var last: Int?
+        let isFound = self.visit(units: units, level: level, allowed: allowed) { node, _ in
+            last = node
+            return fits(node) ? .stop : .nextNode
+        }
+        return isFound ? last : nil
+    }
+
+    /// Passes the nodes of `firstFit` to `body`, which also learns whether a node is the first of its bucket.
+    ///
+    /// - Returns: Whether `body` has stopped the search.
+    @inline(__always)
+    func visit(units: Int, level: Int, allowed: NodeBitset, _ body: (Int, Bool) -> SearchStep) -> Bool {
         var current = min(units, Self.largestUnits)
         while current < self.levels.count {
             var open = self.levels[current] & (~0 << UInt64(level))
             while open != 0 {
                 let bucket = current * Self.levelCount + open.trailingZeroBitCount
-                if let node = self.first(in: bucket, allowed: allowed, fits: fits) { return node }
+                var step: SearchStep?
+                _ = self.first(in: bucket, allowed: allowed) { node in
+                    step = body(node, step == nil)
+                    return step != .nextNode
+                }
+                if step == .stop { return true }
                 open &= open - 1
             }
             current += 1
         }
-        return nil
+        return false
     }
 
     @inline(__always)
@@ -190,6 +210,13 @@ struct FreeUnitIndex: Sendable {
             precondition(Int(count) == counts[bucket, default: 0], "bucket \(bucket) counts \(count) nodes")
         }
     }
+}
+
+/// How a search of an index goes on after a node.
+enum SearchStep {
+    case nextNode
+    case nextBucket
+    case stop
 }
 
 /// One non-empty bucket of an index, for comparing indexes.

@@ -18,14 +18,26 @@ struct NodeIndexes: Sendable {
     private(set) var claimable: FreeUnitIndex
     /// A cached hash of each node's free capacity; 0 if the node has changed since the hash was computed.
     private(set) var fingerprintByNode: [UInt64]
+    private(set) var useByNode: [DeviceUse]
+    /// The sums over the nodes in use.
+    private var inUse: (idleThousandths: Int, deviceCount: Int) = (0, 0)
     private var nodeCount: Int
     private let hasClaimableDevices: Bool
+
+    struct DeviceUse: Sendable {
+        var deviceCount: Int32 = 0
+        /// Idle devices. Where a plugin picks among shared devices, each free slot counts as its part of one.
+        var idleThousandths: Int32 = 0
+
+        var isInUse: Bool { Int(self.idleThousandths) < 1000 * Int(self.deviceCount) }
+    }
 
     /// The numbers of free and of all claimable devices of a node.
     typealias ClaimableCounts = (idle: Int, all: Int)
 
     init(nodeCount: Int, poolRowCount: Int, hasClaimableDevices: Bool) {
         self.nodeCount = nodeCount
+        self.useByNode = Array(repeating: DeviceUse(), count: nodeCount)
         self.hasClaimableDevices = hasClaimableDevices
         self.freeUnits = Array(repeating: 0, count: nodeCount * poolRowCount)
         self.units = Array(repeating: FreeUnitIndex(nodeCount: nodeCount), count: poolRowCount)
@@ -43,6 +55,7 @@ struct NodeIndexes: Sendable {
         self.fingerprintByNode[node] = 0
         let level = FreeUnitIndex.level(of: freeAmount)
         var total = 0
+        var use = DeviceUse()
         let pools = devices.pools(of: node)
         for pool in pools {
             let row = devices.row(of: pool)
@@ -50,19 +63,47 @@ struct NodeIndexes: Sendable {
             total += free
             self.freeUnits[row * self.nodeCount + node] = Int32(clamping: free)
             self.units[row].update(node: node, freeUnits: free, level: level)
-            if self.parts[row] != nil { self.parts[row]?.update(node: node, bits: devices.partBits(of: pool)) }
+            if self.parts[row] != nil { self.parts[row]?.update(node: node, pool: pool, of: devices, level: level) }
+            let rule = devices.rule(of: pool)
+            use.deviceCount += Int32(devices.devices(of: pool).count)
+            use.idleThousandths += Int32(
+                clamping: rule.isExclusive
+                    ? 1000 * free
+                    : rule.isPickedByPlugin
+                        ? 1000 * free / Int(max(1, rule.slotsPerDevice)) : 1000 * devices.idleCount(of: pool))
         }
         var hasDevices = !pools.isEmpty
         if let counts {
             self.claimable.update(node: node, freeUnits: counts.idle, level: level)
             hasDevices = hasDevices || counts.all > 0
             total += counts.idle
+            use.deviceCount += Int32(counts.all)
+            use.idleThousandths += Int32(clamping: 1000 * counts.idle)
         }
+        self.setUse(use, of: node)
         self.bystanders.update(node: node, freeUnits: hasDevices ? 1 + total : 0, level: level)
     }
 
+    @inline(__always)
+    private mutating func setUse(_ new: DeviceUse, of node: Int) {
+        let old = exchange(&self.useByNode[node], with: new)
+        if old.isInUse {
+            self.inUse.idleThousandths -= Int(old.idleThousandths)
+            self.inUse.deviceCount -= Int(old.deviceCount)
+        }
+        if new.isInUse {
+            self.inUse.idleThousandths += Int(new.idleThousandths)
+            self.inUse.deviceCount += Int(new.deviceCount)
+        }
+    }
+
+    /// The share of the devices that is idle on the nodes in use. Two more devices count as idle, so that it is never 0.
+    var idleShare: Double { Double(self.inUse.idleThousandths + 2000) / Double(1000 * self.inUse.deviceCount + 2000) }
+
     /// `update` must follow for an inserted node.
     mutating func apply(_ shift: IndexShift) {
+        if !shift.isInsertion { self.setUse(DeviceUse(), of: shift.index) }
+        shift.apply(to: &self.useByNode, inserting: DeviceUse())
         for row in self.units.indices.reversed() {
             shift.apply(to: &self.freeUnits, from: row * self.nodeCount, inserting: 0)
             self.units[row].apply(shift)
@@ -81,7 +122,7 @@ struct NodeIndexes: Sendable {
         var index = PartIndex(nodeCount: self.nodeCount)
         for node in 0..<self.nodeCount {
             if let pool = devices.pool(on: node, row: row) {
-                index.update(node: node, bits: devices.partBits(of: pool))
+                index.update(node: node, pool: pool, of: devices, level: self.units[row].level(ofNode: node))
             }
         }
         self.parts[row] = index
@@ -95,7 +136,9 @@ extension DeviceTable {
     func partBits(of pool: Int) -> UInt64 {
         var bits: UInt64 = 0
         for device in 0..<self.devices(of: pool).count {
-            bits |= PartIndex.bit(left: self.partLeft(in: pool, at: device))
+            let load = self.loads[self.devices(of: pool).lowerBound + device]
+            guard !load.isIdle, !load.isTakenWhole, load.thousandths < 1000 else { continue }
+            bits |= PartIndex.bit(left: self.mostLeft(in: pool, at: device))
         }
         return bits
     }

@@ -1,7 +1,7 @@
 /// An index of nodes by the free share of their devices in use. It finds the fullest device on which a fractional
 /// request fits.
 ///
-/// A node is in one bucket for each distinct free share of its devices in the row. Idle and full devices are left out.
+/// A node is in one bucket for each distinct free share of its devices in the row. Idle devices, and those that are taken whole, are left out.
 /// Buckets are 16 thousandths wide.
 struct PartIndex: Sendable {
     private static let width: Int32 = 16
@@ -12,21 +12,28 @@ struct PartIndex: Sendable {
     private var countByBucket: [Int32]
     /// The buckets that contain each node, as bits.
     private var bucketsByNode: [UInt64]
+    /// The nodes by their idle devices. The free slots of shared devices say little about their free memory.
+    private(set) var idleDevices: FreeUnitIndex
 
     init(nodeCount: Int) {
+        self.idleDevices = FreeUnitIndex(nodeCount: nodeCount)
         self.buckets = Array(repeating: NodeBitset(capacity: nodeCount), count: Self.bucketCount)
         self.countByBucket = Array(repeating: 0, count: Self.bucketCount)
         self.bucketsByNode = Array(repeating: 0, count: nodeCount)
     }
 
-    /// The bit of the bucket for a device with this free share. 0 for an idle or full device.
+    /// The bit of the bucket for a device in use with this free share.
     @inline(__always)
-    static func bit(left: Int32) -> UInt64 {
-        left <= 0 || left >= 1000 ? 0 : 1 << UInt64(left / Self.width)
+    static func bit(left: Int32) -> UInt64 { 1 << UInt64(min(left, 999) / Self.width) }
+
+    /// - Parameter level: The level of the node's free CPU.
+    mutating func update(node: Int, pool: Int, of devices: DeviceTable, level: Int) {
+        self.update(node: node, bits: devices.partBits(of: pool))
+        self.idleDevices.update(node: node, freeUnits: devices.idleCount(of: pool), level: level)
     }
 
-    /// - Parameter bits: The union of `bit(left:)` over the node's devices.
-    mutating func update(node: Int, bits: UInt64) {
+    /// - Parameter bits: The union of `bit(left:)` over the node's devices in use.
+    private mutating func update(node: Int, bits: UInt64) {
         let old = self.bucketsByNode[node]
         var changed = old ^ bits
         while changed != 0 {
@@ -47,21 +54,27 @@ struct PartIndex: Sendable {
 
     mutating func apply(_ shift: IndexShift) {
         if !shift.isInsertion { self.update(node: shift.index, bits: 0) }
+        self.idleDevices.apply(shift)
         shift.apply(to: &self.bucketsByNode, inserting: 0)
         for bucket in self.buckets.indices { self.buckets[bucket].apply(shift) }
     }
 
-    /// The first node for which `fits` holds, among `allowed` nodes with a device in use that has about `size` or more
-    /// left. The fullest bucket comes first, then the lowest index. A node may be tried more than once.
+    /// Visits the `allowed` nodes with a device in use that has about `size` or more left, fullest first, and then those
+    /// with an idle device. A node may be visited more than once. See `FreeUnitIndex.visit`.
     @inline(__always)
-    func firstFit(size: Int32, allowed: NodeBitset, fits: (Int) -> Bool) -> Int? {
-        var open = self.occupied & (~0 << UInt64(max(0, min(size, 999)) / Self.width))
+    func visit(size: Int32, level: Int, allowed: NodeBitset, _ body: (Int, Bool) -> SearchStep) -> Bool {
+        // A share of memory is rounded down, so the gap may be a thousandth smaller.
+        var open = self.occupied & (~0 << UInt64(max(0, min(size, 1000) - 1) / Self.width))
         while open != 0 {
-            let bucket = open.trailingZeroBitCount
+            var step: SearchStep?
+            _ = self.buckets[open.trailingZeroBitCount].first(in: allowed) { node in
+                step = body(node, step == nil)
+                return step != .nextNode
+            }
+            if step == .stop { return true }
             open &= open - 1
-            if let node = self.buckets[bucket].first(in: allowed, where: fits) { return node }
         }
-        return nil
+        return self.idleDevices.visit(units: 1, level: level, allowed: allowed, body)
     }
 
     /// Nodes by bucket, in search order.

@@ -62,7 +62,8 @@ struct PodClasses: Sendable {
         }
         self.rules.append(
             ShapeRule(
-                shape, requests: start..<Int32(self.requestRows.count), meetsSoftTaints: meetsSoftTaints,
+                shape, PodMix.Traits(key.example), requests: start..<Int32(self.requestRows.count),
+                meetsSoftTaints: meetsSoftTaints,
                 hasCoupledClaims: hasCoupledClaims, levelRow: levelRow))
         self.shapes.append(shape)
         return self.equalPods.add(key, fingerprint: fingerprint)

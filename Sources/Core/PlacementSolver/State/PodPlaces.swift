@@ -12,7 +12,7 @@ struct PodPlaces: Sendable {
     private(set) var podsWithoutNode = PodBitset()
     /// The terminating pods that have nodes in the snapshot.
     private(set) var terminatingPods = PodBitset()
-    private var firstPodOnNode: [Int32]
+    private(set) var firstPodOnNode: [Int32]
     /// Device assignments by pod, if they do not fit in a `PodBooking` and differ from what the API reports.
     private var explicitDevices: [Int: [DeviceAssignment]] = [:]
 

@@ -28,6 +28,7 @@ struct ShapeRule: Sendable {
     let hasPreferences: Bool
     /// Whether placing one pod of this shape can change the allowed nodes of another, apart from using capacity.
     let isCoupledAcrossNodes: Bool
+    let traits: PodMix.Traits
 
     var isFraction: Bool { self.device.kind == .fraction && self.deviceRequestCount > 0 }
 }
@@ -36,7 +37,8 @@ extension ShapeRule {
     /// - Parameters:
     ///   - meetsSoftTaints, hasCoupledClaims, levelRow: See `PodClasses.add`.
     init(
-        _ shape: PodShape, requests: Range<Int32>, meetsSoftTaints: Bool, hasCoupledClaims: Bool, levelRow: Int
+        _ shape: PodShape, _ traits: PodMix.Traits, requests: Range<Int32>, meetsSoftTaints: Bool,
+        hasCoupledClaims: Bool, levelRow: Int
     ) {
         let constraints = shape.constraints
         let first = shape.deviceRequests.first
@@ -59,6 +61,6 @@ extension ShapeRule {
             choosesDevices: !constraints.deviceChoices.isEmpty, meetsNUMAPolicies: shape.meetsNUMAPolicies,
             claimedUnits: Int32(clamping: shape.claims.leastCount),
             mayShareDevices: shape.deviceRequests.contains { $0.kind == .slot || $0.kind == .fraction },
-            hasPreferences: hasPreferences, isCoupledAcrossNodes: isCoupled)
+            hasPreferences: hasPreferences, isCoupledAcrossNodes: isCoupled, traits: traits)
     }
 }

@@ -34,6 +34,7 @@ extension SolverState {
         guard let kind = self.occupancy.places.kind(of: pod) else { return true }
         if kind.claimsDevices { self.bookClaims(of: pod) }
         if kind.deviceRequestCount == 0 { return true }
+        self.countInMix(kind, on: node, sign: 1)
         if !kind.knowsDevices { return false }
         let held = HeldDevices(assignments: self.snapshot.pods[pod].knownDevices)
         self.occupancy.hold(held, by: pod, on: node, self.classes, self.snapshot)

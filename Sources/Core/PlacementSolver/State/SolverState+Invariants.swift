@@ -21,6 +21,8 @@ extension SolverState {
                 self.deviceLedgers(on: node) == compiled.deviceLedgers(on: node), "devices of node \(node) differ")
         }
         precondition(self.deviceCounts() == compiled.deviceCounts(), "the numbers of devices differ")
+        precondition(self.mix == compiled.mix, "the mixes of pods differ")
+        precondition(self.occupancy.indexes.idleShare == compiled.occupancy.indexes.idleShare, "idle shares differ")
         precondition(self.everyNode == compiled.everyNode, "the nodes differ")
         precondition(self.cluster.riskTiers == compiled.cluster.riskTiers, "risks differ")
         precondition(
@@ -151,6 +153,10 @@ extension SolverState {
         self.occupancy.indexes.bystanders.checkInvariants(
             holds: { _ in true }, freeUnits: { self.bystanderUnits(node: $0) }, level: level)
         for (row, index) in self.occupancy.indexes.parts.enumerated() {
+            let pool = { self.occupancy.devices.pool(on: $0, row: row) }
+            index?.idleDevices.checkInvariants(
+                holds: { pool($0) != nil }, freeUnits: { pool($0).map(self.occupancy.devices.idleCount) ?? 0 },
+                level: level)
             index?.checkInvariants { node in
                 self.occupancy.devices.pool(on: node, row: row).map { self.occupancy.devices.partBits(of: $0) } ?? 0
             }

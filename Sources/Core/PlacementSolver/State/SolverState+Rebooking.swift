@@ -37,6 +37,13 @@ extension SolverState {
     ///
     /// - Returns: The removed pods that are not forgotten.
     mutating func vacate(_ nodes: [Int], forgetting pods: [Int]) -> [Resident] {
+        for node in nodes {
+            var pod = self.occupancy.places.firstPodOnNode[node]
+            while pod >= 0 {
+                if let kind = self.occupancy.places.kind(of: Int(pod)) { self.countInMix(kind, on: node, sign: -1) }
+                pod = self.occupancy.places.bookings[Int(pod)].next
+            }
+        }
         for pod in pods {
             self.counters.remove(pod, self.occupancy.places.nodeByPod, in: self.snapshot)
             self.occupancy.forgetKind(of: pod)

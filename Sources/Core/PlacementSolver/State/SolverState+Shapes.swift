@@ -63,7 +63,6 @@ extension SolverState {
             shape, key, fingerprint: PodDemand.fingerprint(of: pod, in: self.snapshot.pods),
             meetsSoftTaints: nodes.meetSoftTaints, hasCoupledClaims: self.isCoupled(claims),
             levelRow: self.cluster.levelRow)
-        self.fillPlan.addShape(of: key.example)
         if let row = shape.poolRow, self.classes.rules[number].isFraction { self.occupancy.indexParts(of: row) }
         if !claims.isEmpty { self.findClaimFailures(of: number, on: readNodes) }
         return number

@@ -26,6 +26,10 @@ public struct SolverState: Sendable {
     var counters = PodCounters()
     var occupancy: Occupancy
     var racks: RackIndex?
+    /// The pods that are bound in the snapshot.
+    var mix = PodMix()
+    /// Nil until a search needs it.
+    var forecast: DemandForecast?
 
     // MARK: Claimed devices
 
@@ -44,7 +48,7 @@ public struct SolverState: Sendable {
 
     /// Domains that are reserved for an exclusive group.
     var exclusiveOwners: [ExclusiveDomain: PodGroupKey] = [:]
-    /// Places reserved for expected pods.
+    /// Places reserved for a batch of pods.
     var fillPlan = FillPlan.none
     /// The number of plans made so far.
     var fillPlanCount: Int32 = 0

@@ -1,11 +1,10 @@
-package import PlacementSolver
+import PlacementSolver
 package import SchedulingModel
 
 /// The quick half of planning: places and preempts like `Planner`, but tries only the workloads that a change can
 /// affect. It explains nothing, and computes no fill plan.
 ///
-/// Protocol of use: 1. `take` each new snapshot with its changes; 2. call `place`, and again while `hasWork`;
-/// 3. run `fillRequest` elsewhere when `wantsFillPlan`, and `take` its result.
+/// Protocol of use: 1. `take` each new snapshot with its changes; 2. call `place`, and again while `hasWork`.
 ///
 /// The solver's state holds the bound pods and the *active* workloads: those that are new or have changed, those that
 /// are due for another try, and those to which the last plan gave capacity. A workload that gets none waits in the
@@ -17,7 +16,6 @@ package struct Placer: Sendable {
     private var directory = WorkloadDirectory()
     private var backlog = Backlog()
     private var gain = CapacityGain()
-    private var fill = FillKeeper()
     private var keeper = ReservationKeeper()
     private var shares: OwnerShares
     /// See `QueueMemory.evictableCounts`.
@@ -73,11 +71,9 @@ package struct Placer: Sendable {
         (facts.groups, facts.changedGroups, facts.removedGroups) = (nil, [], [])
         self.noteGroups(changes)
         self.noteNodes(changes)
-        var bindings: [FillKeeper.Binding] = []
-        for pod in changes.pods { self.replace(pod.key, by: pod, &facts, &bindings) }
-        for key in changes.removedPods { self.replace(key, by: nil, &facts, &bindings) }
+        for pod in changes.pods { self.replace(pod.key, by: pod, &facts) }
+        for key in changes.removedPods { self.replace(key, by: nil, &facts) }
         self.update(with: facts)
-        for (pod, isBound) in bindings { self.fill.note(pod, isBound: isBound, in: self.state.snapshot) }
     }
 
     /// The difference between what was taken so far and a snapshot.
@@ -111,7 +107,6 @@ package struct Placer: Sendable {
         for (name, new) in named {
             let old = known.nodeIndex(of: name).map { known.nodes[$0] }
             self.directory.neighbours.replace(name, old, by: new)
-            if old?.devicePools != new?.devicePools { self.fill.losePlan() }
             if new != nil { self.gain.note(name) }
             // The labels of a node say which pods share a domain with it, and a gang may have lost a member with its node.
             if let old, old.labels != new?.labels || old.isSpot != new?.isSpot { self.gain.noteEverywhere() }
@@ -122,7 +117,7 @@ package struct Placer: Sendable {
 
     /// Records a new, changed or removed pod, and adds it to `facts` if the solver's state has to follow.
     private mutating func replace(
-        _ key: PodKey, by new: PodState?, _ facts: inout SnapshotChanges, _ bindings: inout [FillKeeper.Binding]
+        _ key: PodKey, by new: PodState?, _ facts: inout SnapshotChanges
     ) {
         let old =
             self.directory[unbound: key] ?? self.state.snapshot.podIndex(of: key).map { self.state.snapshot.pods[$0] }
@@ -134,10 +129,6 @@ package struct Placer: Sendable {
         for pod in [old, new] {
             guard let pod, pod.node == nil || pod.group != nil else { continue }
             self.activate(self.directory.workload(of: pod))
-        }
-        if old?.node != new?.node {
-            if let old { bindings.append((old, false)) }
-            if let new { bindings.append((new, true)) }
         }
         let (oldGang, newGang) = (old?.node == nil ? nil : old?.group, new?.node == nil ? nil : new?.group)
         if oldGang != newGang { self.admittedGroups.noteChange(of: [oldGang, newGang].compactMap(\.self)) }
@@ -270,9 +261,7 @@ package struct Placer: Sendable {
         let original = self.state.hasIrregularClaims ? self.state : nil
         var state = exchange(&self.state, with: .empty)
         state.deallocateAbandonedClaims()
-        self.fill.lendPlan(to: &state)
         defer {
-            self.fill.takePlanBack(from: &state)
             state.forgetShapes()
             state.forgetContradictions()
             self.state = original ?? state
@@ -351,20 +340,6 @@ package struct Placer: Sendable {
         }
         if !self.gain.isEmpty { self.revisionCount += 1 }
     }
-
-    // MARK: The fill plan
-
-    package var fillPlan: KeptFillPlan? { self.fill.plan }
-
-    package var wantsFillPlan: Bool { self.fill.isDue }
-
-    /// Replaces any earlier request.
-    ///
-    /// - Parameter snapshot: The snapshot that was taken last.
-    package mutating func fillRequest(for snapshot: PatchedSnapshot) -> FillRequest { self.fill.request(for: snapshot) }
-
-    /// Uses the new fill plan, unless a later request has replaced its request, or the nodes have changed.
-    package mutating func take(_ result: FillResult) { self.fill.take(result, in: self.state.snapshot) }
 }
 
 extension PodState {

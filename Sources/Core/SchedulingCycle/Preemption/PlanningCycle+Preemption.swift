@@ -139,7 +139,6 @@ extension PlanningCycle {
         for index in disruptions.indices { disruptions[index].isForGuarantee = isForGuarantee }
         let evicted = victims.flatMap(\.pods)
         let reserved = self.reservations.reserve(for: unit.subject, evicting: evicted, in: &self.state)
-        self.fillPlanIsDue = true
         let groups = Set(victims.map(\.group).filter { $0 >= 0 })
         self.preemption.victimGroups.formUnion(groups)
         self.preemption.candidates?.remove(groups: groups, pods: Set(evicted))

@@ -90,7 +90,6 @@ extension PlanningCycle {
         guard !placed.isEmpty else { return false }
         self.placedPods += placed
         self.explainer.forget(placed)
-        self.fillPlanIsDue = true
         for hold in lenders {
             let nodes = Set(self.holds.all[hold].nodes)
             let borrowers = placed.filter { self.state.node(of: $0).map(nodes.contains) ?? false }

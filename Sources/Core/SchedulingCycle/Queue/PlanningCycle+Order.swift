@@ -70,7 +70,6 @@ extension PlanningCycle {
             self.snapshot.pods[$0].node != nil
         }
         guard self.reservations.reserve(places, awaiting: residents, in: &self.state) else { return [] }
-        self.fillPlanIsDue = true
         return places.map(\.pod)
     }
 
@@ -129,10 +128,8 @@ extension PlanningCycle {
                 self = batch
                 return passed.filter { waiting.contains($0.subject) }
             }
-            (self.passedPods, self.fillPlanIsDue) = (Set(passed.flatMap(\.pods)), true)
         }
         let unlucky = self.packed(admitted[...])
-        defer { self.passedPods = [] }
         return unlucky + passed.filter { !self.placeAlone($0) }
     }
 
@@ -190,7 +187,6 @@ extension PlanningCycle {
         }
         self.placedPods += placed
         self.explainer.forget(placed)
-        self.fillPlanIsDue = true
         return true
     }
 

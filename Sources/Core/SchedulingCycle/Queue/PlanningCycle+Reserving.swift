@@ -172,7 +172,6 @@ extension PlanningCycle {
                 unit: unit, cause: cause, standIn: self.snapshot.pods[unit.pods[0]].standIn,
                 pods: found.places.map(\.pod), nodes: found.places.map(\.node), awaited: running,
                 lendsUntilSeconds: ends.compactMap(\.self).max()), startsSoon: startsSoon, in: &self.state)
-        self.fillPlanIsDue = true
         return true
     }
 

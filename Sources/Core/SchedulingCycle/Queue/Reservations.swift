@@ -95,17 +95,13 @@ struct Reservations {
 
     /// Makes the reservations that pods of this priority must respect. The plan does not list them, because the next
     /// plan makes them again.
-    ///
-    /// - Returns: Whether any pod got a reservation.
-    mutating func reserve(ahead priority: Int, in state: inout SolverState) -> Bool {
-        let before = self.pods.count
+    mutating func reserve(ahead priority: Int, in state: inout SolverState) {
         for subject in self.patient { _ = self.reserve(for: subject, evicting: [], in: &state) }
         self.patient = []
         while let pod = self.foreignNominees.last, Int(state.snapshot.pods[pod].priority) >= priority {
             self.foreignNominees.removeLast()
             self.reserve(forNominee: pod, in: &state)
         }
-        return self.pods.count > before
     }
 
     /// The pod's scheduler has already evicted pods to free this capacity, and would evict more. kube-scheduler keeps

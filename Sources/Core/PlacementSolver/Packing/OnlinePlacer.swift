@@ -1,28 +1,32 @@
 import SchedulingModel
 
-/// Places pods one by one as they arrive, and updates the fill plan with the observed demand.
+/// Places pods one by one as they arrive, and learns from them which pods to expect.
 ///
 /// Protocol of use, for each pod: 1. `planIfDue`; 2. `place`.
 ///
-/// The controller makes the same fill plans at the same times (`FillSchedule`), and uses the same search. This type is
+/// The controller uses the same search. This type is
 /// for programs that know all pods in advance and need no verification.
-@available(*, deprecated, message: "use Planner, or SolverState's planFill, bestNode and assume")
+@available(*, deprecated, message: "use Planner, or SolverState's bestNode and assume")
 public struct OnlinePlacer: Sendable {
     public private(set) var state: SolverState
     public private(set) var mix = DemandMix()
-    private var schedule = FillSchedule()
+    private var placed: PodMix
+    private var arrivalsSincePlan = 0
 
-    public init(_ state: SolverState) { self.state = state }
+    public init(_ state: SolverState) {
+        self.state = state
+        self.placed = state.mix
+    }
 
-    /// Whether enough pods have arrived since the last plan for a new one.
-    public var isPlanDue: Bool { self.schedule.isDue }
+    /// Whether enough pods have arrived since the last forecast for a new one.
+    public var isPlanDue: Bool { self.arrivalsSincePlan >= max(4, self.mix.devicePodCount / 16) }
 
-    /// Counts an arriving pod and makes a new plan if one is due. This happens between placements, so that no placement
+    /// Counts an arriving pod and makes a new forecast if one is due. This happens between placements, so that no placement
     /// waits for it.
     public mutating func planIfDue(for pod: Int) {
         let isDue = self.isPlanDue
         self.state.observe(pod, in: &self.mix)
-        self.schedule.noteArrival()
+        self.arrivalsSincePlan += 1
         if isDue { self.plan() }
     }
 
@@ -32,6 +36,7 @@ public struct OnlinePlacer: Sendable {
     public mutating func place(_ pod: Int) -> Candidate? {
         guard let candidate = self.state.bestNode(for: pod) else { return nil }
         self.state.assume(pod, candidate)
+        self.state.count(pending: pod, in: &self.placed)
         self.state.forgetHistory()
         return candidate
     }
@@ -43,8 +48,7 @@ public struct OnlinePlacer: Sendable {
     }
 
     private mutating func plan() {
-        self.schedule.beginPlan()
-        self.state.planFill(expecting: self.mix)
-        self.schedule.endPlan(expectedPods: self.state.expectedPods)
+        self.arrivalsSincePlan = 0
+        self.state.forecast = DemandForecast(self.placed, self.state.occupancy.devices)
     }
 }
