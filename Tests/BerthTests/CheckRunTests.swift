@@ -29,6 +29,7 @@ private struct SetUp: Sendable {
     /// The namespace in which pods get the gate.
     var gatedNamespace: String? = "default"
     var secondNode = (offers: "nvidia.com/gpu: 8", labels: "rack: r2")
+    var nodeAnnotations = ""
     var prometheus = (status: 200, result: #"[{"metric":{},"value":[0,"16"]}]"#)
     /// The rules of the user who checks; nil for the administrator.
     var ownRules: String?
@@ -122,7 +123,8 @@ private struct SetUp: Sendable {
                 ["status": ["conditions": [condition]]])
         }
         for (name, node) in [("n1", (offers: "nvidia.com/gpu: 8", labels: "rack: r1")), ("n2", self.secondNode)] {
-            let labels = "labels: {nvidia.com/gpu.present: 'true', \(node.labels)}"
+            let labels =
+                "labels: {nvidia.com/gpu.present: 'true', \(node.labels)}, annotations: {\(self.nodeAnnotations)}"
             try await self.create(SmallPlan.machine(node.offers, name: name, metadata: labels))
         }
     }
@@ -234,6 +236,9 @@ struct CheckRunTests {
         },
         Case("no device plugin", "devices DevicesNotOffered", "nvidia.com/gpu of node n2") {
             $0.secondNode.offers = ""
+        },
+        Case("HAMi without its scheduler", "devices HAMiNotPlanned", "add hami-scheduler to schedulerNames") {
+            $0.nodeAnnotations = "hami.io/node-nvidia-register: 'A,8,16000,100,T4,0,true:'"
         },
         Case("a node without its rack", "topology MissingTopologyLabel", "rack is missing on node n2") {
             $0.secondNode.labels = ""

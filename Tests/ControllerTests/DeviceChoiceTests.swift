@@ -2,6 +2,7 @@ import ClusterImport
 import ControlLoop
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 import SchedulingModel
 import Testing
 
@@ -38,20 +39,20 @@ struct DeviceChoiceTests {
         var findings: Int
     }
 
-    @Test("when they are released, and when they are bound", arguments: [true, false])
-    func roundTrip(isGated: Bool) async throws {
+    @Test("when they are released, also in HAMi's words")
+    func roundTrip() async throws {
         let cluster = Cluster()
         try await Self.addNode(cluster)
         // The two pods do not fit on one GPU together.
         for pod in ["a", "b"] {
             try await cluster.addPod(
-                pod, gpus: 1, gated: isGated, scheduler: isGated ? nil : "berth",
+                pod, gpus: 1, gated: true,
                 further: ["nvidia.com/gpumem": "10000"])
         }
         try await cluster.withController(cluster.controller()) {
             try await eventually("both have their place") {
                 for pod in ["a", "b"] {
-                    let place = isGated ? try await cluster.pin(of: pod) : try await cluster.node(of: pod)
+                    let place = try await cluster.pin(of: pod)
                     if place == nil { return false }
                 }
                 return true
@@ -64,6 +65,9 @@ struct DeviceChoiceTests {
             let device = try #require(pod.state.knownDevices.first, "\(pod.annotation ?? "no annotation")")
             #expect(pod.annotation == "nvidia.com/gpu=\(device.index)")
             #expect(!device.isAssumed)
+            let list = try await cluster.pod(name)[path: ["metadata", "annotations", "nvidia.com/use-gpuuuid"]]
+            #expect(list?.string == ["A", "B"][device.index])
+            #expect(pod.state.constraints.deviceChoices.isEmpty, "the pin would pass to a successor")
             indices.insert(device.index)
         }
         #expect(indices.count == 2)
@@ -86,5 +90,35 @@ struct DeviceChoiceTests {
             #expect(last["path"] == "/metadata/annotations/berth.dev~1devices")
             #expect(last["value"]?.string == (devices.isEmpty ? nil : "nvidia.com/gpu=1"))
         }
+    }
+
+    @Test(
+        "a user's list of cards is only narrowed, and a copied pin is replaced",
+        arguments: [
+            (#""nvidia.com/use-gpuuuid":"A, B""#, ["B", "B", "A, B"]),
+            (#""nvidia.com/use-gpuuuid":"A""#, nil),
+            (#""nvidia.com/use-gpuuuid":"A","berth.dev/pinned-cards":"A""#, ["B", "B", nil]),
+            (#""nvidia.com/use-gpuuuid":"A","berth.dev/pinned-cards":"B""#, nil),
+            (
+                #""nvidia.com/use-gpuuuid":"A","berth.dev/pinned-cards":"A","berth.dev/allowed-cards":"A,B""#,
+                ["B", "B", "A,B"]
+            ),
+        ] as [(String, [String?]?)])
+    func lists(annotations: String, expected: [String?]?) throws {
+        let pod = try ControllerTests.pod(#"{"metadata":{"name":"p","annotations":{\#(annotations)}}}"#)
+        let register = "A,10,16384,100,T,0,true:BROKEN,10,16384,100,T,0,false:B,10,16384,100,T,0,true:"
+        let node = try ControllerTests.pod(
+            #"{"metadata":{"name":"n","annotations":{"hami.io/node-nvidia-register":"\#(register)"}}}"#)
+        let device = DeviceAssignment(resource: .nvidiaGPU, index: 1, kind: .fraction, isAssumed: false)
+        #expect(CardPin.annotations(of: pod.value, on: node.value, devices: [device])?.map(\.text) == expected)
+    }
+
+    @Test(
+        "a wait for HAMi's lock is no refusal",
+        arguments: [("node n1 has been locked within 5m0s", false), ("denied", true)])
+    func lock(message: String, isRefused: Bool) throws {
+        let condition = #"{"type":"PodScheduled","status":"False","reason":"SchedulerError","message":"\#(message)"}"#
+        let pod = try ControllerTests.pod(#"{"metadata":{"name":"p"},"status":{"conditions":[\#(condition)]}}"#)
+        #expect((ObservedPodReader.schedulerVerdict(on: pod) != nil) == isRefused)
     }
 }

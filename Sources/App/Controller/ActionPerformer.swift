@@ -64,8 +64,9 @@ struct ActionPerformer: Sendable {
         guard let pod = self.watched(target) else { return .conflict }
         let gate = self.configuration.placementGate
         let provisioned = await self.provisionedNode(assignment.node)
+        let node = self.cache.object(.nodes, ManifestObject.Key(namespace: "", name: assignment.node.rawValue))
         return try await self.patch(target, pod) {
-            ReleasePatch($0, gate: gate, assignment: assignment, provisioned: provisioned)
+            ReleasePatch($0, gate: gate, assignment: assignment, node: node, provisioned: provisioned)
         } ? .succeeded : .conflict
     }
 

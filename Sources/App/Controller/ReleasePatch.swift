@@ -13,17 +13,23 @@ import SchedulingModel
 struct ReleasePatch {
     let operations: JSONTree
 
-    /// Nil if the pod does not have the gate.
+    /// Nil if the pod does not have the gate, or if the node no longer has the chosen cards.
     ///
     /// - Parameter provisioned: What a node that was bought through a ProvisioningRequest requires of its pods; nil for
     ///   other nodes.
-    init?(_ pod: ManifestObject, gate: String, assignment: Assignment, provisioned: ProvisionedNode? = nil) {
-        guard var operations = Self.removal(of: gate, from: pod) else { return nil }
+    init?(
+        _ pod: ManifestObject, gate: String, assignment: Assignment, node: ManifestObject? = nil,
+        provisioned: ProvisionedNode? = nil
+    ) {
+        guard var operations = Self.removal(of: gate, from: pod),
+            let cards = CardPin.annotations(of: pod.value, on: node?.value, devices: assignment.devices)
+        else { return nil }
         operations += Self.pin(pod.value, assignment.node)
         var annotations = [
             (PlacementMarks.pinnedNode, Optional(assignment.node.rawValue)),
             (DeviceAnnotation.key, DeviceAnnotation(assignment.devices)?.text),
         ]
+        annotations += cards.map { ($0.key, $0.text) }
         annotations += assignment.marks.map { ($0.key, $0.text) }
         // Kueue's annotations stay, unless cluster-autoscaler needs the name of its own request.
         let used = ProvisioningClass.request(usedBy: pod.value)

@@ -42,7 +42,7 @@ package struct ObservedPodReader {
         let message = SafeText.line(condition?["message"]?.string ?? "", limitBytes: 500)
         return switch condition?["reason"]?.string {
         case "Unschedulable": .unschedulable(message: message)
-        case "SchedulerError": .error(message: message)
+        case "SchedulerError" where !SharingAgent.isNodeLock(message): .error(message: message)
         default: nil
         }
     }

@@ -44,6 +44,15 @@ struct NodeChecks {
         guard hasPools || !self.deviceNodes.isEmpty else {
             return .init("NoDevices", "no node offers GPUs, and there are no pools", remedy: remedy)
         }
+        let shared = Set(self.objects.filter(SharingAgent.isHAMi).map(\.key.name))
+        // HAMi's scheduler can have any name, so any added one may be it.
+        if !shared.isEmpty, self.configuration.schedulerNames.allSatisfy(BerthConfiguration().schedulerNames.contains) {
+            return .init(
+                "HAMiNotPlanned",
+                "HAMi shares the GPUs of \(Self.names(self.snapshot.nodes.filter { shared.contains($0.name.rawValue) })), "
+                    + "and Berth does not place the pods of its scheduler",
+                remedy: "add \(SharingAgent.hami.schedulerName) to schedulerNames in berth.yaml")
+        }
         return .passed("offered by \(AmountText.count(self.deviceNodes.count, "node"))")
     }
 
