@@ -146,4 +146,13 @@ struct MovesForGangsTests {
             Issue.record("a move is suggested that would not work")
         }
     }
+
+    @Test("moves no pod off a node that is marked to be kept")
+    func keptNode() {
+        var world = Self.world()
+        var node = NodeState.gpu("a", count: 8)
+        node.refusesDisruption = true
+        world.apply(.nodeChanged(node))
+        #expect(Self.analyse(&world).isEmpty)
+    }
 }

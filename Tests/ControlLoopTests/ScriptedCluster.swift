@@ -125,6 +125,7 @@ struct ScriptedCluster {
         }
         var pod = ObservedPod(
             state: state, uid: "uid-\(self.version)", version: 0, mechanism: line.flag("gated") ? .gate : .binding)
+        pod.followsMove = line.flag("follows-move")
         pod.restartsWithGang = line.flag("restarts-with-gang")
         if let node = try line.value("pinned") {
             (pod.mechanism, pod.pinnedNode, pod.isPinnedByUs) = (.scheduler, NodeName(node), true)

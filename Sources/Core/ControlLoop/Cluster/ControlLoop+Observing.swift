@@ -62,7 +62,7 @@ extension ControlLoop {
         if !pod.isLateMember, known.map(pod.takesSamePart) != true {
             self.lateMembers.noteChange(in: pod.state.group ?? known?.state.group)
         }
-        if pod.wasEvicted, known?.wasEvicted != true {
+        if pod.wasEvicted, known?.wasEvicted != true, !self.view.losesNode(pod.state) {
             switch self.decisions.evictions[key] {
             // A move keeps the time of its call, because the watch may show it long after the successor was created.
             case .moved?: break
@@ -135,6 +135,7 @@ extension ControlLoop {
         if self.turns.nextLook != nil { self.evictions.noteStop(of: pod, self.view) }
         self.evictions.podLeft(pod.state.key)
         self.extenderBookings.noteStop(of: pod.state, self.gangs)
+        if pod.followsMove, self.view.losesNode(pod.state) { self.moves.noteInterruption(of: pod.state) }
         self.predecessors.noteStop(of: pod, self.view)
     }
 

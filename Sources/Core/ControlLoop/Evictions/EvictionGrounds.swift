@@ -42,7 +42,9 @@ struct EvictionGrounds {
                 } == true
         case .aboveGuarantee(let holder): return self.holds.nominations[holder] != nil && self.areAboveGuarantees(keys)
         case .leavesSpot: return !self.view.launches.market.reclaiming.isEmpty
-        case .moved(let gang): return self.moves.isMoving(for: gang, self.view.now)
+        case .moved(let gang):
+            let pods = keys.compactMap { self.view.pods[$0]?.state }
+            return self.moves.isMoving(for: gang, self.view.now) && self.view.nodesAllowMove(of: pods)
         case .consolidated(let node): return if case .emptying? = self.view.scaleDowns[node] { true } else { false }
         case .interrupted(let node), .gangMoves(_, let node), .replaced(let node):
             return self.view.interrupted.notices[node] != nil

@@ -28,15 +28,15 @@ extension MovesForGangs {
         var search = MoveSearch(
             compiled, after: plan, avoidingSpot: view.podsLeavingSpot(among: snapshot.pods), view.configuration.planner,
             atSeconds: view.wallSeconds)
-        let ledger = view.ledger()
+        let (ledger, budgets) = (view.ledger(), view.nodeBudgets)
         for (gang, waiting) in gangs where !Self.isOutranked(gang, in: plan, view) {
             let found = search.move(for: gang) { pods in
                 let mayRestart = moves == .enabled && waiting != nil && pods.count == 1
                 return pods.allSatisfy { (mayRestart || Self.resumes($0, view)) && self.isRested($0, view) }
-                    && view.mayEvict(pods, for: .move, ledger)
+                    && view.mayEvict(pods, for: .move, ledger) && view.nodesAllowMove(of: pods, budgets: budgets)
             }
             guard let found, case let moved = view.stayingPods(found.steps.map(\.pod)),
-                view.mayEvict(moved, for: .move, ledger),
+                view.mayEvict(moved, for: .move, ledger), view.nodesAllowMove(of: moved, budgets: budgets),
                 waiting.map({ Self.pays(moving: moved, for: $0, view.wallSeconds) }) ?? true
             else { continue }
             return found
@@ -111,9 +111,7 @@ extension MovesForGangs {
             view.configuration.foreignPods == nil
                 ? pod.mechanism == .binding || pod.isPinnedByUs : state.succession == .placedByBerth
         else { return false }
-        let created = view.configuration.instant(at: WallTime(seconds: state.creationSeconds))
-        return !(pod.followsMove && view.now < created + view.configuration.restMillis)
-            && !self.maySucceedMovedPod(state, view.configuration, view.now)
+        return view.restEnd(of: pod) <= view.now && !self.maySucceedMovedPod(state, view.configuration, view.now)
     }
 
     /// Whether the gang has lost at least as much device time by waiting as the pods would repeat.

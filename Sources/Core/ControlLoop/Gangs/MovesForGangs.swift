@@ -119,7 +119,7 @@ struct MovesForGangs: Sendable {
     /// Ends the reservation of the gang, because a pod is not moved after all.
     mutating func cancel(for gang: PodGroupKey) { self.active[gang] = nil }
 
-    /// Notes any eviction. After a change of the leader, nothing else says which pods were moved.
+    /// Call it for any eviction, unless the pod is interrupted. After a change of the leader, nothing else says which pods were moved.
     ///
     /// - Parameter gang: For which the pod is moved. It keeps its reservation while pods go in turns.
     mutating func noteEviction(
@@ -139,6 +139,9 @@ struct MovesForGangs: Sendable {
         }
         self.evicted[Evicted(pod)] = now
     }
+
+    /// The successor of an interrupted pod does not rest, because it may have to return to spot.
+    mutating func noteInterruption(of pod: PodState) { self.evicted[Evicted(pod)] = nil }
 
     /// Whether the pod may replace one that was moved recently. Such a pod is marked when it is placed.
     func maySucceedMovedPod(_ pod: PodState, _ configuration: ControlLoopConfiguration, _ now: Instant) -> Bool {

@@ -58,11 +58,12 @@ extension ClusterView {
             workload.bought.append((self.owned(node, by: claim), offering))
         }
         workload.pods = self.podsRestarting(on: workload.bought.map(\.node.name)).map(\.state)
-        return workload.bought.isEmpty || workload.pods.isEmpty ? nil : workload
+        return workload.bought.isEmpty || workload.pods.isEmpty || !self.nodesAllowMove(of: workload.pods)
+            ? nil : workload
     }
 
     /// When the oldest pod has run for `consolidateMillis`, and the youngest for its pool's `consolidateAfterSeconds` and
-    /// `minRunSeconds`. So new pods do not keep a node alive, unless a setting asks for that.
+    /// `minRunSeconds`. So new pods do not keep a node alive, unless a setting asks for that, or they rest from a move.
     func earliestMove(of pods: [PodState], on node: NodeName) -> Instant {
         let starts = pods.map {
             self.configuration.instant(at: WallTime(seconds: min($0.runningSinceSeconds, self.wallSeconds)))
@@ -70,7 +71,8 @@ extension ClusterView {
         guard let oldest = starts.min(), let youngest = starts.max() else { return self.now }
         let minRunMillis = self.configuration.planner.queue.minRunSeconds.multipliedSaturated(by: 1000)
         return max(
-            oldest + self.configuration.consolidateMillis, youngest + max(minRunMillis, self.poolDelayMillis(of: node)))
+            oldest + self.configuration.consolidateMillis, youngest + max(minRunMillis, self.poolDelayMillis(of: node)),
+            self.restEnd(of: pods.compactMap { self.pods[$0.key] }))
     }
 
     /// How many more nodes the pools' disruption budgets allow to be replaced. Pools without a budget are left out.

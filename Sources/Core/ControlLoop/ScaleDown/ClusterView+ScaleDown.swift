@@ -16,14 +16,17 @@ extension ClusterView {
         return limits
     }
 
-    /// Nodes per pool that are being scaled down or replaced. Nodes that the cloud reclaims do not count against the budget.
+    /// Nodes per pool that are being scaled down, replaced, or cleared for a gang. Nodes that the cloud reclaims do not count against the budget.
     private var disruptedCounts: [String: Int] {
         var counts: [String: Int] = [:]
+        var cleared: Set<NodeName?> = []
+        for case (let pod, .moved) in self.decisions.evictions { cleared.insert(self.pods[pod]?.state.node) }
         for launch in self.launches.all {
             counts[launch.claim.pool, default: 0] += launch.claim.machines.count { machine in
                 guard let node = self.cluster.node(of: machine.id) else { return false }
                 if let notice = self.interrupted.notices[node.name] { return notice.isForReplacement }
-                return machine.phase == .leaving || self.scaleDowns[node.name].map { $0 != .cancelled } ?? false
+                return machine.phase == .leaving || cleared.contains(node.name)
+                    || self.scaleDowns[node.name].map { $0 != .cancelled } ?? false
             }
         }
         return counts

@@ -61,11 +61,11 @@ extension Consolidation {
         }
     }
 
-    /// For each candidate, when its pods may be moved: once the node has had the same pods for `consolidateMillis`.
+    /// For each candidate, when its pods may be moved: once the node has had the same pods for `consolidateMillis`, and they have rested.
     func movableTimes(_ candidates: [ConsolidationPlanner.OwnedNode], _ view: ClusterView) -> [Instant] {
         candidates.map { node in
             let since = self.history.occupancy[node.name]?.sinceMillis ?? .max
-            return since + view.consolidateMillis(of: node.name)
+            return max(since + view.consolidateMillis(of: node.name), view.restEnd(of: view.pods(on: node.name)))
         }
     }
 }

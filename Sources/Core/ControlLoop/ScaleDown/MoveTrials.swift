@@ -17,7 +17,9 @@ struct MoveTrials {
         self.planner = ConsolidationPlanner(configuration: view.lookingAhead)
         self.planner.lostWorkHours = view.configuration.interruptions.lostWorkHours
         self.planner.restartHours = view.configuration.interruptions.restartHours
-        self.planner.mayMove = { [ledger = view.ledger()] in view.mayEvict($0, for: .move, ledger) }
+        self.planner.mayMove = { [ledger = view.ledger()] in
+            view.mayEvict($0, for: .move, ledger) && view.nodesAllowMove(of: $0)
+        }
     }
 
     /// Whether all pods of a node that is not closed yet can move.

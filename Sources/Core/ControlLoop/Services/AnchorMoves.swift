@@ -23,9 +23,9 @@ struct AnchorMoves: Sendable {
     }
 
     private static func mayLeave(_ pod: PodState, _ view: ClusterView) -> Bool {
-        guard let node = pod.node.flatMap({ view.nodes[$0] }), let claim = view.claim(of: node) else { return false }
-        return view.pods[pod.key]?.wasPlacedByUs == true && !node.refusesDisruption && view.scaleDowns[node.name] == nil
-            && view.templates.pool(named: claim.pool)?.movesPods == true
+        guard let node = pod.node.flatMap({ view.nodes[$0] }), view.claim(of: node) != nil else { return false }
+        return view.pods[pod.key]?.wasPlacedByUs == true && view.scaleDowns[node.name] == nil
+            && view.nodesAllowMove(of: [pod], budgets: view.nodeBudgets)
     }
 
     /// Proposes the moves whose nodes are ready.
