@@ -41,7 +41,7 @@ extension Auditor {
     }
 
     /// The pods that rightly wait beside free capacity: the leader says that they are above their guarantee, their
-    /// owner wants more than that, and Berth could not stop them again.
+    /// owner's services and firm work alone want more than that, and Berth could not stop them again.
     func podsThatMayNotBorrow(in cluster: ObservedCluster, _ world: ChaosWorld) -> Set<PodKey> {
         guard let loop = world.replicas.first(where: \.loop.isLeader)?.loop, let plan = loop.published?.plan else {
             return []
@@ -50,9 +50,13 @@ extension Auditor {
         let told: Set<PodKey> = Set(plan.pending.filter { $0.reason == .aboveGuarantee }.map(\.pod))
         let podsByOwner: [String: [PodState]] = Dictionary(grouping: cluster.pods.map(\.state)) { policy.owner(of: $0) }
         let unstoppable: [PodState] = podsByOwner.flatMap { owner, pods -> [PodState] in
-            let wanted: Int = pods.reduce(0) { $0 + $1.deviceThousandths }
-            guard wanted > 1000 * policy.guarantees[owner, default: 0] else { return [] }
-            return pods.filter { pod in !pod.yieldsToGuarantees || cluster.budgets.contains { $0.covers(pod) } }
+            func isFirm(_ pod: PodState) -> Bool {
+                !pod.yieldsToGuarantees || cluster.budgets.contains { $0.covers(pod) }
+            }
+            let wanted: Int = pods.filter { isFirm($0) || $0.stopCost.kind == .serves }.reduce(0) {
+                $0 + $1.deviceThousandths
+            }
+            return wanted > 1000 * policy.guarantees[owner, default: 0] ? pods.filter(isFirm) : []
         }
         return told.intersection(unstoppable.map(\.key))
     }

@@ -9,16 +9,28 @@ struct ExcessLedger {
         let excess: Int
         var taken: Int = 0
         var largest: Int = 0
+
+        /// - Parameter whole: The size of the victim of which these thousandths are a part.
+        /// - Returns: Whether the owner loses no more than it must.
+        mutating func spend(_ thousandths: Int, of whole: Int) -> Bool {
+            self.taken += thousandths
+            self.largest = max(self.largest, whole)
+            return self.taken - self.largest < self.excess
+        }
     }
 
     private let policy: QueuePolicy
     private var accounts: [String: Account] = [:]
+    /// For the owners whose services are above the guarantee even without their jobs.
+    private var serviceAccounts: [String: Account] = [:]
     private var takenByGang: [Int: Int] = [:]
 
     init(_ shares: OwnerShares) {
         self.policy = shares.policy
         for share in shares.all where share.borrowed > 0 {
             self.accounts[share.owner] = Account(excess: share.borrowed)
+            let excess = shares.heldFirst(by: share.owner) - share.guaranteed
+            if excess > 0 { self.serviceAccounts[share.owner] = Account(excess: excess) }
         }
     }
 
@@ -27,7 +39,10 @@ struct ExcessLedger {
     /// Whether these pods of one workload hold borrowed devices, and may be stopped.
     func covers(_ pods: [PodState]) -> Bool {
         pods.contains(where: \.usesDevices)
-            && pods.allSatisfy { $0.yieldsToGuarantees && self.accounts[self.policy.owner(of: $0)] != nil }
+            && pods.allSatisfy {
+                $0.yieldsToGuarantees
+                    && ($0.yieldsAfterJobs ? self.serviceAccounts : self.accounts)[self.policy.owner(of: $0)] != nil
+            }
     }
 
     /// Counts the pods of one unit, unless their owner would lose more than it must.
@@ -39,8 +54,11 @@ struct ExcessLedger {
         }
         let size = pods.reduce(0) { $0 + $1.deviceThousandths }
         let whole = size + (gang.flatMap { self.takenByGang[$0] } ?? 0)
-        (account.taken, account.largest) = (account.taken + size, max(account.largest, whole))
-        guard account.taken - account.largest < account.excess else { return false }
+        guard account.spend(size, of: whole) else { return false }
+        if pods.contains(where: \.yieldsAfterJobs) {
+            guard var services = self.serviceAccounts[owner], services.spend(size, of: whole) else { return false }
+            self.serviceAccounts[owner] = services
+        }
         self.accounts[owner] = account
         if let gang { self.takenByGang[gang] = whole }
         return true

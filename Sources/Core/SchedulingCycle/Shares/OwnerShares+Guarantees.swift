@@ -12,12 +12,17 @@ extension OwnerShares {
     /// What is guaranteed to nobody.
     func unguaranteed(of total: Int) -> Int { max(0, total - 1000 * self.policy.guarantees.values.reduce(0, +)) }
 
+    /// What fills the owner's guarantee first: its services, and the work that Berth cannot stop. Only the rest borrows.
+    func heldFirst(by owner: String) -> Int {
+        self.firmThousandthsByOwner[owner, default: 0] + self.servingThousandthsByOwner[owner, default: 0]
+    }
+
     /// Whether the owner can hold this much more for good, and all others can still get their guarantees back.
     func spares(_ thousandths: Int, for owner: String, of total: Int) -> Bool {
         let taken = self.firmThousandthsByOwner.reduce(0) {
             $0 + ($1.key == owner ? 0 : max(0, $1.value - self.guarantee(of: $1.key)))
         }
-        return self.held(by: owner) + thousandths <= self.guarantee(of: owner)
+        return self.heldFirst(by: owner) + thousandths <= self.guarantee(of: owner)
             + max(0, self.unguaranteed(of: total) - taken)
     }
 

@@ -6,6 +6,8 @@ struct OwnerShares: Sendable {
     private(set) var thousandthsByOwner: [String: Int] = [:]
     /// The part that Berth cannot take back. Only counted if there are guarantees.
     private(set) var firmThousandthsByOwner: [String: Int] = [:]
+    /// The part that services hold and Berth could take back. It fills a guarantee before the jobs do.
+    private(set) var servingThousandthsByOwner: [String: Int] = [:]
     /// The placed pods of the Jobs with limited retries. Only counted if there are guarantees.
     private(set) var podCountByJob: [ControllerKey: Int] = [:]
     /// The number of each owner's pods that wait for devices.
@@ -33,6 +35,9 @@ struct OwnerShares: Sendable {
             sign * pod.deviceThousandths, to: self.policy.owner(of: pod),
             isFirm: !self.policy.guarantees.isEmpty && !pod.yieldsToGuarantees)
         self.small.count(pod, sign: sign)
+        if !self.policy.guarantees.isEmpty, pod.yieldsAfterJobs {
+            self.servingThousandthsByOwner.add(sign * pod.deviceThousandths, to: self.policy.owner(of: pod))
+        }
         if !self.policy.guarantees.isEmpty, pod.evictionsLeftInJob != nil {
             self.podCountByJob.add(sign, to: pod.controller)
         }
@@ -42,6 +47,9 @@ struct OwnerShares: Sendable {
     mutating func countAsFirm(_ pod: PodState) {
         guard pod.yieldsToGuarantees, !pod.isTerminating else { return }
         self.firmThousandthsByOwner.add(pod.deviceThousandths, to: self.policy.owner(of: pod))
+        if pod.yieldsAfterJobs {
+            self.servingThousandthsByOwner.add(-pod.deviceThousandths, to: self.policy.owner(of: pod))
+        }
     }
 
     mutating func add(_ thousandths: Int, to owner: String, isFirm: Bool = false) {
@@ -127,6 +135,9 @@ struct OwnerShares: Sendable {
 }
 
 extension PodState {
+    /// Whether the pod is a replica that Berth stops only if its owner's services and firm work exceed the guarantee.
+    var yieldsAfterJobs: Bool { self.stopCost.kind == .serves && !self.stopCost.hasConsent && self.yieldsToGuarantees }
+
     /// How many pods of its Job may be evicted before the Job fails. Nil: any number.
     var evictionsLeftInJob: Int? {
         self.jobRetries.flatMap { $0.index == nil ? $0.evictionsLeft : $0.evictionsLeftInJob }

@@ -11,6 +11,8 @@ struct GuaranteeRecord {
     var reclaimSeconds: [DemandUnit.Subject: Int64] = [:]
     /// Workloads for which the borrowers are too few.
     var hopeless: Set<WorkloadKey> = []
+    /// The running pods of `countingFirmPods`. Nil until first needed.
+    var firmPods: [Int]?
 }
 
 /// Gives owners their guarantees, and lends these only to work that can give them back.
@@ -58,7 +60,8 @@ extension PlanningCycle {
         if let nodes, self.placeWhole(unit, on: nodes) { return true }
         if self.placeAlone(unit) || unit.pods.contains(where: { self.state.node(of: $0) != nil }) { return true }
         // Lower priorities may be within their own guarantees, so borrowers go first.
-        return self.reclaim(for: unit, from: ExcessLedger(shares)) || self.preempting([unit]).isEmpty
+        let excess = ExcessLedger(shares.servingThousandthsByOwner.isEmpty ? shares : self.countingFirmPods(in: shares))
+        return self.reclaim(for: unit, from: excess) || self.preempting([unit]).isEmpty
     }
 
     /// Evicts the cheapest borrowers whose capacity lets the unit start.
@@ -105,15 +108,13 @@ extension PlanningCycle {
         }
         guard !obstacles.isEmpty else { return }
         let total = 1000 * max(self.state.deviceCounts().all, self.configuration.buyableDeviceCount)
-        var (shares, refusals) = (before, RefusedWorkloads())
-        if !self.snapshot.budgets.isEmpty, shares.unguaranteed(of: total) > 0 {
-            for pod in self.snapshot.pods where pod.node != nil && pod.usesDevices && self.hasBudget(pod) {
-                shares.countAsFirm(pod)
-            }
-        }
+        var (shares, refusals) = (self.countingFirmPods(in: before), RefusedWorkloads())
         before.offer(units.filter { obstacles[$0.subject] != nil }) { unit in
             let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
-            guard shares.spares(size, for: owner, of: total) else {
+            // A pod without a retry of its own also makes the rest of its Job firm, so all of the owner's jobs count.
+            let jobs =
+                obstacles[unit.subject] == .retries ? max(0, shares.held(by: owner) - shares.heldFirst(by: owner)) : 0
+            guard shares.spares(size + jobs, for: owner, of: total) else {
                 let most = shares.guarantee(of: owner) + shares.unguaranteed(of: total)
                 self.refuseLoan(to: unit, hasBudget: obstacles[unit.subject] == .budget, mostThousandths: most)
                 return false
@@ -126,6 +127,26 @@ extension PlanningCycle {
             shares.add(size, to: owner, isFirm: true)
             return true
         }
+    }
+
+    /// Also counts the pods as firm that a disruption budget covers, or whose Job lacks the retries for their eviction.
+    ///
+    /// - Complexity: One pass over the pods for each plan.
+    private mutating func countingFirmPods(in before: OwnerShares) -> OwnerShares {
+        guard !self.snapshot.budgets.isEmpty || !before.podCountByJob.isEmpty else { return before }
+        let pods = self.snapshot.pods
+        func isFirm(_ pod: PodState) -> Bool {
+            guard pod.usesDevices else { return false }
+            let lacksRetries =
+                pod.evictionsLeftInJob.map { $0 < before.podCountByJob[pod.controller, default: 0] } ?? false
+            return lacksRetries && !pod.stopCost.hasConsent || self.hasBudget(pod)
+        }
+        let running = self.guarantees.firmPods ?? pods.indices.filter { pods[$0].node != nil && isFirm(pods[$0]) }
+        self.guarantees.firmPods = running
+        let starting = self.placedPods + self.holds.all.filter(\.cause.isBeingCleared).flatMap(\.pods)
+        var shares = before
+        for pod in running + starting.filter({ isFirm(pods[$0]) }) { shares.countAsFirm(pods[pod]) }
+        return shares
     }
 
     /// - Parameter most: What its owner may hold for good.

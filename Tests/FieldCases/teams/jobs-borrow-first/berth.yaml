@@ -1,0 +1,1 @@
+queue: {guarantees: {a: 8, b: 8}}
