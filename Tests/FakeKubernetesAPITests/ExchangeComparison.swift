@@ -63,6 +63,8 @@ enum ExchangeComparison {
     private static func normalised(_ value: JSONTree, under key: String) -> JSONTree {
         switch key {
         case "managedFields": Self.owners(value)
+        case "columnDefinitions":
+            .array(value.elements.map { Self.normalised(.object($0.members.filter { $0.key != "description" })) })
         // Table cells may contain creation times.
         case "cells":
             .array(
