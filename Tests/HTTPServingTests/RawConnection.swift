@@ -28,8 +28,8 @@ final class RawConnection: Sendable {
             }
             guard result == 0 else { throw Failure(call: name, code: errno) }
         }
-        // Receiving times out after a minute.
-        var patience = timeval(tv_sec: 60, tv_usec: 0)
+        // As long as `HTTPTimeLimits.patient`, and for the same reason.
+        var patience = timeval(tv_sec: 3600, tv_usec: 0)
         setsockopt(self.descriptor, SOL_SOCKET, SO_RCVTIMEO, &patience, socklen_t(MemoryLayout<timeval>.size))
     }
 
