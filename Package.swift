@@ -250,7 +250,7 @@ let package = Package(
                 "LoopImport", "PlacementVerifier", "PlanReport", "PrometheusClient", "SchedulerExtender",
                 "SchedulingCycle", "SchedulingModel", "ServingAdvisor", "TestSupport", "TraceReplay", "TraceRuns",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ], exclude: ["KubeScheduler", "Openb", "SavedInputs"]),
+            ], exclude: ["KubeScheduler", "SavedInputs"]),
         tests("CELTests", imports: ["CEL", "KubernetesAPI"]),
         tests(
             "CapacityPlannerTests", imports: ["CapacityPlanner", "SchedulingCycle", "SchedulingModel", "TestSupport"],

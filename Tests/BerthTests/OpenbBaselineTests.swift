@@ -3,11 +3,16 @@ import TestSupport
 import Testing
 import TraceReplay
 
-@testable import CommandIO
+@testable import TraceRuns
+
+/// The published traces are not in the repository. `BERTH_OPENB` names their folder, as `TRACES` does for `make bench-openb`.
+private let openbFolder = URL(
+    filePath: ProcessInfo.processInfo.environment["BERTH_OPENB"] ?? "\(#filePath)/../../../../shared/traces/openb"
+).standardized
 
 /// Runs two traces of the benchmark, each with another seed: the baselines reproduce the published figures, and Berth's
 /// policy is better.
-@Suite("openb baselines")
+@Suite("openb baselines", .enabled(if: FileManager.default.fileExists(atPath: openbFolder.path), "set BERTH_OPENB"))
 struct OpenbBaselineTests {
     struct Published: Sendable, CustomTestStringConvertible {
         let trace: String
@@ -24,28 +29,24 @@ struct OpenbBaselineTests {
         Published(trace: "gpuspec33", seed: 43, bestFit: 19.96, fragmentationGradient: 12.11),
     ]
 
-    private static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Openb")
-
     private func text(_ name: String) throws -> String {
-        let path = Self.folder.appending(path: name).path
-        let bytes = try GzipReader.unpack(try InputFile.bytes(readingFrom: path), file: path, limit: 1 << 26)
-        return try #require(String(validating: bytes, as: UTF8.self))
+        try TraceFile.text(at: openbFolder.appending(path: name).path)
     }
 
     private func trace(_ name: String) throws -> OpenbTrace {
-        let pods = "\(name)_pods.csv.gz"
+        let pods = "openb_pod_list_\(name).csv"
         return OpenbTrace(
-            nodes: try OpenbTrace.nodes(file: "nodes.csv.gz", text: try self.text("nodes.csv.gz")),
+            nodes: try OpenbTrace.nodes(file: "nodes", text: try self.text("openb_node_list_gpu_node.csv")),
             pods: try OpenbTrace.pods(file: pods, text: try self.text(pods)))
     }
 
-    private func sequence(_ trace: OpenbTrace, seed: UInt64) throws -> ArrivalSequence {
+    private func sequence(_ trace: OpenbTrace, _ published: Published) throws -> ArrivalSequence {
         let numbers = { (name: String, bound: Int) in
-            try ArrivalSequence.numbers(file: name, text: try self.text(name), seed: seed, below: bound)
+            try ArrivalSequence.numbers(file: name, text: try self.text(name), seed: published.seed, below: bound)
         }
         return ArrivalSequence(
-            pods: try numbers("arrivals.csv.gz", trace.pods.count),
-            nodeRanks: try numbers("noderank.csv.gz", trace.nodes.count))
+            pods: try numbers("arrivals/\(published.trace)_pods.csv.gz", trace.pods.count),
+            nodeRanks: try numbers("arrivals/\(published.trace)_noderank.csv.gz", trace.nodes.count))
     }
 
     private func unallocated(
@@ -59,7 +60,7 @@ struct OpenbBaselineTests {
     @Test("best fit reproduces the published figure to 0.01 points", .longCalculation, arguments: published)
     func bestFit(_ published: Published) throws {
         let trace = try self.trace(published.trace)
-        let sequence = try self.sequence(trace, seed: published.seed)
+        let sequence = try self.sequence(trace, published)
         let found = try self.unallocated(trace, sequence, ScoringPolicy(.bestFit, trace, nodeRanks: sequence.nodeRanks))
         #expect(abs(found - published.bestFit) <= 0.01)
     }
@@ -69,7 +70,7 @@ struct OpenbBaselineTests {
         arguments: published)
     func fragmentationGradient(_ published: Published) throws {
         let trace = try self.trace(published.trace)
-        let sequence = try self.sequence(trace, seed: published.seed)
+        let sequence = try self.sequence(trace, published)
         let policy = FragmentationGradientPolicy(trace, nodeRanks: sequence.nodeRanks)
         let found = try self.unallocated(trace, sequence, policy)
         #expect(abs(found - published.fragmentationGradient) <= 0.3)
