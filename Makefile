@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package release lint format api bench bench-latency bench-changes bench-jobs bench-closeness bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package release lint format api bench bench-latency bench-changes bench-jobs bench-closeness bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -97,6 +97,9 @@ bench-openb-small: build ## replay openb traces in TRACES=folder on clusters of 
 
 bench-openb: build ## replay the openb traces in TRACES=folder and print the quality table (several minutes)
 	@Scripts/bench_openb.py .build/release/berth $(TRACES)
+
+bench-openb-churn: build ## let the pods of openb traces in TRACES=folder come and go, beside other policies (ARGS: see the script)
+	@Scripts/bench_openb_churn.py .build/release/berth $(TRACES) $(ARGS)
 
 bench-openb-batch: build ## plan openb traces in TRACES=folder as one batch and print how far that is from its bound
 	@Scripts/bench_openb_batch.py .build/release/berth $(TRACES)

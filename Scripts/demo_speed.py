@@ -12,11 +12,14 @@ from stage import Stage
 
 def play(binaries: pathlib.Path, folder: pathlib.Path) -> None:
     print("--- how quickly, and how tightly, pods are placed ---\n")
-    print("300 pods of 1, 2, 4 and 8 GPUs arrive on 100 nodes, 20 a second, with `schedulerName: berth`:", flush=True)
+    print("100 pods of 1 to 8 GPUs, with unequal CPU and memory, arrive on 60 nodes, 20 a second:", flush=True)
     chance = random.Random(1)
-    sizes = [chance.choice([1, 1, 1, 1, 1, 2, 2, 2, 4, 8]) for _ in range(300)]
-    pods = [pod(f"job-{n}", gpus, gpus * chance.choice([4, 8, 11]), **OWN_BINDING) for n, gpus in enumerate(sizes)]
-    stage = Stage(binaries, folder, "--nodes", "100xgpu:8")
+    sizes = [chance.choice([1, 1, 1, 1, 1, 2, 2, 2, 4, 8]) for _ in range(100)]
+    cpus = [gpus * chance.choice([3, 8, 11, 20] if gpus <= 2 else [4, 8, 11]) for gpus in sizes]
+    pods = [pod(f"job-{n}", gpus, cpus[n], **OWN_BINDING) for n, gpus in enumerate(sizes)]
+    for one, gpus in zip(pods, sizes, strict=True):
+        one["spec"]["containers"][0]["resources"]["requests"]["memory"] = f"{gpus * chance.choice([8, 48, 100])}Gi"
+    stage = Stage(binaries, folder, "--nodes", "60xgpu:8")
     try:
         stage.wait_for("the controller leads", lambda: "berth_leader 1" in stage.page("/metrics"))
         address = urllib.parse.urlsplit(stage.server).netloc

@@ -2,6 +2,7 @@ import ClusterImport
 import ControlLoop
 import Foundation
 import LoopImport
+import TestSupport
 import Testing
 import TraceReplay
 
@@ -103,5 +104,29 @@ struct OpenbRunTests {
         #expect(response.status == .badInput)
         #expect(response.standardError.contains(named))
         #expect(response.standardError.contains("expected"))
+    }
+
+    @Test("while unequal pods come and go, Berth occupies about as little as the best baseline", .longCalculation)
+    func churn() throws {
+        struct Report: Decodable { let policies: [String: [String: Double]] }
+        defer { try? FileManager.default.removeItem(at: self.folder) }
+        let nodes = "sn,cpu_milli,memory_mib,gpu,model\n" + (0..<12).map { "n\($0),96000,400000,8,A\n" }.joined()
+        let pods = """
+            name,cpu_milli,memory_mib,num_gpu,gpu_milli
+            a,3000,6000,1,1000
+            b,20000,60000,1,1000
+            c,8000,120000,2,1000
+            d,8000,30000,1,470
+            e,40000,90000,4,1000
+            """
+        let run = ChurnRun(
+            nodes: try self.write("nodes.csv", nodes), pods: try self.write("pods.csv", pods), loadPercent: 50, seed: 1,
+            mechanism: .gate, output: .json)
+        let policies = try JSONDecoder().decode(Report.self, from: Data(run.respond().standardOutput.utf8)).policies
+        let occupied = policies.compactMapValues { $0["occupiedGPUs"] }
+        let (own, least) = (try #require(occupied["berth"]), try #require(occupied.values.min()))
+        #expect(occupied.count == 5 && own <= 1.05 * least, "\(occupied)")
+        #expect((36.0...60.0).contains(try #require(policies["berth"]?["allocatedGPUs"])))
+        #expect(policies["berth"]?["refusedGPUs"] == 0)
     }
 }
