@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package release lint format api bench bench-latency bench-changes bench-jobs bench-closeness bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package release lint format api bench bench-list bench-latency bench-changes bench-jobs bench-closeness bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -64,58 +64,65 @@ format: ## format all Swift files in place
 api: debug ## list the public API of the library products again: api/
 	@Scripts/public_api.py
 
-bench: setup ## run the benchmarks (an own package), one JSON line each
+bench: setup ## run the benchmark NAME=…, or the solver's without a name; NAME=list shows the names
+ifneq ($(origin NAME),command line)
 	cd Benchmarks && $(SWIFT) run -c release BerthBenchmarks
+else
+	@$(MAKE) --no-print-directory bench-$(NAME)
+endif
 
-bench-latency: build ## time from creation to binding beside a real kube-scheduler, with the openb traces in TRACES=folder (half an hour)
+bench-list:
+	@sed -n 's/^bench-//p' $(MAKEFILE_LIST) | awk -F ': build #: ' 'NF > 1 { printf "  make bench NAME=%-13s %s\n", $$1, $$2 }'
+
+bench-latency: build #: time from creation to binding beside a real kube-scheduler, with the openb traces in TRACES=folder (half an hour)
 	@Scripts/bench_latency.py .build/release/berth $(TRACES)
 
-bench-changes: build ## the controller's CPU time for a new pod or node, at 10,000 nodes and at 1,000 (six minutes; ARGS: see the script)
+bench-changes: build #: the controller's CPU time for a new pod or node, at 10,000 nodes and at 1,000 (six minutes; ARGS: see the script)
 	@Scripts/bench_changes.py .build/release/berth $(ARGS)
 
-bench-jobs: build ## replay the job lists in LISTS=folder and print the waits (ARGS: see the script)
+bench-jobs: build #: replay the job lists in LISTS=folder and print the waits (ARGS: see the script)
 	@Scripts/bench_jobs.py .build/release/berth $(LISTS) $(ARGS)
 
-bench-closeness: build ## replay the job lists in LISTS=folder on racks and cliques, with and without moves (ARGS: see the script)
+bench-closeness: build #: replay the job lists in LISTS=folder on racks and cliques, with and without moves (ARGS: see the script)
 	@Scripts/bench_closeness.py .build/release/berth $(LISTS) $(ARGS)
 
-bench-teams: build ## replay the job lists in LISTS=folder with guarantees, beside a cluster for each team
+bench-teams: build #: replay the job lists in LISTS=folder with guarantees, beside a cluster for each team
 	@Scripts/bench_teams.py .build/release/berth $(LISTS) $(ARGS)
 
-bench-bill: build ## price the job lists in LISTS=folder on the spot traces in TRACES=folder
+bench-bill: build #: price the job lists in LISTS=folder on the spot traces in TRACES=folder
 	@Scripts/bench_bill.py .build/release/berth $(LISTS) $(TRACES)
 	@Scripts/bench_unprepared.py .build/release/berth $(LISTS) $(TRACES)
 
-bench-services: build ## serve the load in REQUESTS=folder on the spot traces in TRACES=folder, and print outages and cost
+bench-services: build #: serve the load in REQUESTS=folder on the spot traces in TRACES=folder, and print outages and cost
 	@Scripts/bench_services.py .build/release/berth $(REQUESTS) $(TRACES)
 
-bench-spot: build ## run jobs with deadlines on the spot traces in TRACES=folder, beside models of other autoscalers
+bench-spot: build #: run jobs with deadlines on the spot traces in TRACES=folder, beside models of other autoscalers
 	@Scripts/bench_spot.py .build/release/berth $(TRACES)
 
-bench-openb-small: build ## replay openb traces in TRACES=folder on clusters of 16 to 128 nodes
+bench-openb-small: build #: replay openb traces in TRACES=folder on clusters of 16 to 128 nodes
 	@Scripts/bench_openb_small.py .build/release/berth $(TRACES)
 
-bench-openb: build ## replay the openb traces in TRACES=folder and print the quality table (several minutes)
+bench-openb: build #: replay the openb traces in TRACES=folder and print the quality table (several minutes)
 	@Scripts/bench_openb.py .build/release/berth $(TRACES)
 
-bench-openb-churn: build ## let the pods of openb traces in TRACES=folder come and go, beside other policies (ARGS: see the script)
+bench-openb-churn: build #: let the pods of openb traces in TRACES=folder come and go, beside other policies (ARGS: see the script)
 	@Scripts/bench_openb_churn.py .build/release/berth $(TRACES) $(ARGS)
 
-bench-openb-batch: build ## plan openb traces in TRACES=folder as one batch and print how far that is from its bound
+bench-openb-batch: build #: plan openb traces in TRACES=folder as one batch and print how far that is from its bound
 	@Scripts/bench_openb_batch.py .build/release/berth $(TRACES)
 
-bench-growth: build ## print how the time and output of berth plan grow with a cluster and its backlog (SHAPES: see the script)
+bench-growth: build #: print how the time and output of berth plan grow with a cluster and its backlog (SHAPES: see the script)
 	Scripts/bench_growth.py .build/release/berth $(SHAPES)
 
-bench-extender: build ## ask the extender over HTTP 500 times a second with 5,000 nodes, and print the times
+bench-extender: build #: ask the extender over HTTP 500 times a second with 5,000 nodes, and print the times
 	$(SWIFT) build -c release --product fake-apiserver
 	@Scripts/bench_extender.py .build/release
 
-bench-releases: build ## bind and release pods on a fake cluster of 5,000 nodes, and race gangs with ordinary pods (ARGS: see the script)
+bench-releases: build #: bind and release pods on a fake cluster of 5,000 nodes, and race gangs with ordinary pods (ARGS: see the script)
 	$(SWIFT) build -c release --product fake-apiserver
 	@Scripts/bench_releases.py .build/release $(ARGS)
 
-bench-instructions: build ## count the hot paths' instructions with callgrind and hold them against Benchmarks/instructions.json
+bench-instructions: build #: count the hot paths' instructions with callgrind and hold them against Benchmarks/instructions.json
 	cd Benchmarks && $(SWIFT) build -c release --product BerthBenchmarks
 	@Scripts/bench_instructions.py Benchmarks/.build/release/BerthBenchmarks
 	@Scripts/bench_pod_instructions.py .build/release/berth
