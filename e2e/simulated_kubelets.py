@@ -18,7 +18,7 @@ MERGE = "application/strategic-merge-patch+json"
 START_SECONDS, STOP_SECONDS, REPEAT_SECONDS, LEASE_SECONDS = 0.5, 0.3, 2, 10
 RUNNING = {"phase": "Running",
            "conditions": [{"type": kind, "status": "True"} for kind in ("Initialized", "ContainersReady", "Ready")]}
-UNITS = {"m": 0.001, "Ki": 2**10, "Mi": 2**20, "Gi": 2**30}
+UNITS = {"m": 0.001, "k": 1000, "Ki": 2**10, "Mi": 2**20, "Gi": 2**30}
 
 
 def node(name, gpus=8, cpu=96, labels=None):
@@ -47,6 +47,9 @@ def is_standing(pod):
 
 
 class Kubelets:
+    # Extended resources that only a scheduler counts. A kubelet ignores those that its node does not advertise.
+    IGNORED = ()
+
     def __init__(self, plane):
         self.plane, self.lock = plane, threading.Lock()
         self.nodes, self.pods, self.since, self.asked, self.admitted = {}, {}, {}, {}, set()
@@ -186,7 +189,8 @@ class Kubelets:
                     and other["status"].get("phase") in ("Pending", "Running")):
                 used += requests(other)
         there = self.nodes.get(name, {}).get("status", {}).get("allocatable", {})
-        short = next((key for key, value in used.items() if value > amount(there.get(key, "0"))), None)
+        short = next((key for key, value in used.items()
+                      if key not in self.IGNORED and value > amount(there.get(key, "0"))), None)
         if short:
             if name in self.nodes:
                 self.refused.append(f"{pod['metadata']['name']} on {name}: OutOf{short}")
