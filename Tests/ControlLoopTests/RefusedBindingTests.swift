@@ -83,4 +83,33 @@ struct RefusedBindingTests {
         world.pass(30_000)
         #expect(Self.startsGood(world) == isCopy)
     }
+
+    @Test("a pod whose shared card is refused gets two successors, each on another node")
+    func refusedCards() {
+        let nodes = ["a", "b", "c"].map {
+            NodeState.shared(
+                $0, cards: 1, slots: 10, isolation: .declared, memoryMiBPerDevice: 16_000, chooser: .planner)
+        }
+        var world = CapacityWorld(nodes: nodes, pods: [], groups: [], pool: CapacityWorld.pool(maxNodes: 0))
+        var story: [String] = []
+        for name in ["p0", "p1", "p2"] {
+            var pod = ObservedPod(
+                state: .pod(name, requests: [.fraction(memoryMiB: 2000)]), uid: name, version: 1, mechanism: .gate,
+                isRecreated: true)
+            pod.state.controllerName = "job"
+            world.apply(.podChanged(pod))
+            for action in exchange(&world.actions, with: []) {
+                if case .release(_, let place) = action.kind { pod.pinnedNode = place.node }
+            }
+            (pod.mechanism, pod.isPinnedByUs, pod.version) = (.scheduler, true, 2)
+            pod.schedulerVerdict = .unschedulable(message: "node unregistered")
+            world.apply(.podChanged(pod))
+            for _ in 0..<5 { world.pass(world.loop.configuration.pinMillis) }
+            let isEvicted = world.actions.contains { if case .evict = $0.kind { true } else { false } }
+            story.append("\(pod.pinnedNode?.rawValue ?? "nowhere") \(isEvicted ? "evicted" : "stays")")
+            world.apply(.podRemoved(pod.state.key, uid: name))
+        }
+        #expect(story.prefix(2) == ["a evicted", "b evicted"])
+        #expect(["a stays", "c stays"].contains(story[2]))
+    }
 }

@@ -23,7 +23,8 @@ extension PlanReport {
             pause.isActive
             ? "\(affected) avoid the node until \(WaitText.time(pause.endSeconds))"
             : "the pause ended at \(WaitText.time(pause.endSeconds))"
-        return "the kubelet of \(pause.last.node) refused \(refused) (\(pause.last.quote)); \(effect)"
+        return
+            "\(ReasonText.refuser(on: pause.last.node, quote: pause.last.quote)) refused \(refused) (\(pause.last.quote)); \(effect)"
     }
 
     /// Lines for the section on health.

@@ -53,8 +53,13 @@ extension ReasonText {
 
     /// The quote comes last, because a long reason loses its end.
     static func refusal(by node: NodeName?, quote: String, untilSeconds: Int64) -> String {
-        "the kubelet\(node.map { " of \($0)" } ?? "") refused such a pod, and Berth tries again at "
+        "\(Self.refuser(on: node, quote: quote)) refused such a pod, and Berth tries again at "
             + "\(WaitText.time(untilSeconds)) (\(quote))"
+    }
+
+    /// Only a scheduler says `Unschedulable`.
+    static func refuser(on node: NodeName?, quote: String) -> String {
+        (quote.hasPrefix("Unschedulable") ? "the scheduler" : "the kubelet") + (node.map { " of \($0)" } ?? "")
     }
 
     /// A suffix for the reason of a pod that lacks devices. It names another gang's spare, which looks free.

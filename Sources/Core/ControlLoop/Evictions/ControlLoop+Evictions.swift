@@ -54,6 +54,9 @@ extension ControlLoop {
                 self.checkpointMarks.tell(pod.target, mark)
             case .call(let pod, let reason):
                 self.noteEviction(of: pod.state, reason)
+                if case .pinnedWithoutRoom = reason, let refusal = self.view.refusalOfCards(of: pod) {
+                    self.health.note(refusal, self.now)
+                }
                 self.decisions.evict(pod, because: reason, &self.outbox, self.now)
             case .decline(let reason): self.noteFailure(of: reason)
             case .drop(let key, let reason):

@@ -127,6 +127,8 @@ struct GangRecovery: Sendable {
         let impatient = Set(looks.map(\.state.key)).subtracting(patient.map(\.state.key))
         let stuck = self.stuckPins(patient, countingTerminating: false, view)
             .union(self.stuckPins(looks.filter { impatient.contains($0.state.key) }, countingTerminating: true, view))
+            .union(
+                looks.filter { impatient.contains($0.state.key) && view.shouldRetryOnOtherCards($0) }.map(\.state.key))
         for pod in looks {
             let key = pod.state.key
             self.pinned.noteLook(at: key, isStuck: stuck.contains(key))

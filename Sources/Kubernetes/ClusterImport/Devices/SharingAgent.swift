@@ -37,9 +37,8 @@ package enum SharingAgent: String {
     func problem(ofScheduler name: String, gate: String) -> Problem {
         .error(
             "spec.schedulerName",
-            found: "\(name), but \(self.rawValue) gives a card only to pods that its own scheduler binds",
-            expected:
-                "\(self.schedulerName) with the scheduling gate \(gate), and that name in schedulerNames in berth.yaml")
+            found: "\(name), whose pods get no card from \(self.rawValue)",
+            expected: "\(self.schedulerName), listed in schedulerNames, and the gate \(gate)")
     }
 
     package static func isHAMi(on node: ManifestObject) -> Bool {
