@@ -78,4 +78,20 @@ struct PackingCostTests {
         #expect(state.hasFillPlan == isPlanned)
         #expect(!state.hasDecisions)
     }
+
+    @Test(
+        "a fraction finds its card whether memory or compute is short",
+        arguments: [(12_000, 100, "b"), (1000, 600, "a")] as [(Int64, Int, String)])
+    func memoryAndCompute(memoryMiB: Int64, thousandths: Int, expected: String) {
+        let nodes = ["a", "b"].map {
+            NodeState.shared(
+                $0, cards: 1, slots: 10, isolation: .declared, memoryMiBPerDevice: 16_000, chooser: .planner)
+        }
+        let pods: [PodState] = [
+            .pod("x", requests: [.fraction(thousandths: 100, memoryMiB: 15_000)], on: "a"),
+            .pod("y", requests: [.fraction(thousandths: 900, memoryMiB: 1000)], on: "b"),
+            .pod("new", requests: [.fraction(thousandths: thousandths, memoryMiB: memoryMiB)]),
+        ]
+        #expect(Self.node(among: nodes, pods) == expected)
+    }
 }

@@ -36,7 +36,7 @@ public struct OnlinePlacer: Sendable {
     public mutating func place(_ pod: Int) -> Candidate? {
         guard let candidate = self.state.bestNode(for: pod) else { return nil }
         self.state.assume(pod, candidate)
-        self.state.count(pending: pod, in: &self.placed)
+        self.state.count(shape: self.state.classes.known(pod), on: candidate.node, in: &self.placed)
         self.state.forgetHistory()
         return candidate
     }

@@ -8,7 +8,10 @@ struct PackingCost {
     ///
     /// - SeeAlso: Weng et al., ATC 2023, whose measure of fragmentation looks one pod ahead. This one fills the node.
     var waste: Double = 0
-    /// Up to 1 for the share of the node that stays free, and several times that for opening an empty node.
+    /// The devices that the pod takes from pods which can use no other model.
+    private(set) var scarcity: Double = 0
+    /// Up to 1 for the share of the node that stays free, and several times that for opening an empty node. The search adds the
+    /// penalties of `DefaultPreferences`.
     var looseness: Double = 0
     /// Whether the pod would start to use an empty node, and leave a part of it free.
     private(set) var opensNode: Bool = false
@@ -19,14 +22,14 @@ struct PackingCost {
     private static let neededShare: Double = 0.8
     /// The share of a gap on a device that counts as waste although pods fit there, so that the tighter gap wins.
     private static let gapWeight: Double = 0.02
-    /// The waste for each device of a scarce model, as a multiple of its scarcity.
+    /// The cost of each device of a scarce model, as a multiple of its scarcity.
     private static let scarcityWeight: Double = 2
     /// The share of time-sliced cards that is lost if all pods on them differ in size from the new one. See `SlotBudget`.
     private static let mixedSizesLoss: Double = 0.5
 
     /// - Parameter idleShare: See `NodeIndexes.idleShare`. While the nodes in use are full, another node is needed soon
     ///   anyway, and waste decides. The more of them is idle, the more looseness counts.
-    func total(idleShare: Double) -> Double { self.waste + idleShare * self.looseness }
+    func total(idleShare: Double) -> Double { self.waste + self.scarcity + idleShare * self.looseness }
 
     /// - Complexity: O(*d*) for *d* devices of the node.
     init(of rule: ShapeRule, at place: Candidate, _ forecast: DemandForecast, _ state: borrowing SolverState) {
@@ -58,7 +61,7 @@ struct PackingCost {
         let rule: DeviceRule = devices.rule(of: pool)
         let share: Int32 = rule.thousandths(of: request)
         let taken: Double = Double(request.count) * Double(share) / 1000
-        self.waste += Self.scarcityWeight * forecast.scarcity(ofKind: Int(devices.kindByPool[pool])) * taken
+        self.scarcity = Self.scarcityWeight * forecast.scarcity(ofKind: Int(devices.kindByPool[pool])) * taken
         if rule.isPickedByPlugin, let dissimilarity = devices.budget(of: pool)?.dissimilarity(to: request) {
             self.waste += Self.mixedSizesLoss * dissimilarity * Double(devices.devices(of: pool).count)
         }

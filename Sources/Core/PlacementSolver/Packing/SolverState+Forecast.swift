@@ -9,13 +9,10 @@ extension SolverState {
         self.mix.count(kind.traits, kind.device, in: pool, of: self.occupancy.devices, sign: sign)
     }
 
-    /// Adds a pod that is pending in the snapshot. Unless it is assumed, it counts on the first node that suits it.
-    mutating func count(pending pod: Int, in mix: inout PodMix) {
-        let shape: Int = self.shape(of: pod)
+    /// Adds a pod that is pending in the snapshot, as if it ran on the node.
+    func count(shape: Int, on node: Int, in mix: inout PodMix) {
         let rule: ShapeRule = self.classes.rules[shape]
-        guard let node = self.node(of: pod) ?? self.classes.shapes[shape].allowedNodes.first,
-            let pool = self.occupancy.devices.pool(on: node, row: Int(rule.poolRow))
-        else { return }
+        guard let pool = self.occupancy.devices.pool(on: node, row: Int(rule.poolRow)) else { return }
         mix.count(rule.traits, rule.device, in: pool, of: self.occupancy.devices, sign: 1)
     }
 
@@ -25,7 +22,18 @@ extension SolverState {
         let pods: [Int] = self.demand().filter { self.groups.topGroupByPod[$0] < 0 }
         guard pods.count >= DemandMix.leastEvidence else { return }
         var mix: PodMix = self.mix
-        for pod in pods { self.count(pending: pod, in: &mix) }
+        var nodeByShape: [Int: Int?] = [:]
+        for pod in pods {
+            let shape: Int = self.shape(of: pod)
+            guard self.classes.rules[shape].poolRow >= 0 else { continue }
+            let node: Int? =
+                nodeByShape[shape]
+                ?? NodeSearch(pod: pod, shape: shape).fullestNode(in: self.classes.shapes[shape].allowedNodes, self)?
+                .node
+            nodeByShape[shape] = .some(node)
+            // A pod that fits nowhere may be a mistake, and says nothing about the use of free capacity.
+            if let node { self.count(shape: shape, on: node, in: &mix) }
+        }
         self.forecast = DemandForecast(mix, self.occupancy.devices)
     }
 

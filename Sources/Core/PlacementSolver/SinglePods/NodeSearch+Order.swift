@@ -20,7 +20,9 @@ extension NodeSearch {
         }
         if rule.isFraction, !claims {
             let size: Int32 = state.occupancy.devices.leastThousandths(of: rule)
-            return state.occupancy.indexes.parts[row]?.visit(size: size, level: level, allowed: candidates, visit)
+            let compute: Int32 = min(1000, rule.device.thousandthsPerDevice)
+            return state.occupancy.indexes.parts[row]?.visit(
+                size: max(size, compute), isCompute: compute > size, level: level, allowed: candidates, visit)
                 ?? false
         }
         // Nodes with a device plugin for the resource that a claim replaces come first.

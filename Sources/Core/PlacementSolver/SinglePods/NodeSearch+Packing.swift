@@ -50,7 +50,6 @@ extension NodeSearch {
                 let place = self.place(on: node, checksNeighbours: checksNeighbours, state)
             else { return .nextNode }
             fullest = fullest ?? node
-            bucket.compared += 1
 
             var cost: PackingCost = PackingCost(of: rule, at: place, forecast, state)
             cost.looseness += penalty
@@ -59,7 +58,10 @@ extension NodeSearch {
             let total: Double = cost.total(idleShare: idleShare)
             if total < best?.total ?? .infinity { best = (place, total, penalty) }
 
-            guard cost.waste <= 0, !cost.opensNode, !leavesGap else { return .nextNode }
+            // The bucket may also have nodes of another model, unless the pod selects its own.
+            if cost.scarcity == 0 || rule.traits.selectsModel { bucket.compared += 1 }
+            let seeksOtherModel: Bool = cost.scarcity > 0 && (preferences == nil || !rule.traits.selectsModel)
+            guard cost.waste <= 0, !seeksOtherModel, !cost.opensNode, !leavesGap else { return .nextNode }
             looksLeft = looksLeft ?? Self.preferenceLimit
             return penalty == 0 ? .stop : .nextNode
         }

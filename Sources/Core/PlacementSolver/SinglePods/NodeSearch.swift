@@ -129,7 +129,7 @@ extension SolverState {
     /// Before all that, a pod with a known run time tries the nodes that last long enough. See `lastingNodes`.
     ///
     /// - Parameter allowed: The nodes to consider; nil for all.
-    /// - Complexity: A few nodes for each bucket of an index, whatever the size of the cluster. O(*n*) with preferences.
+    /// - Complexity: A few nodes for each bucket of an index, once the pod has fitted one. O(*n*) with preferences.
     public mutating func bestNode(for pod: Int, in allowed: NodeBitset? = nil) -> Candidate? {
         NodeSearch(pod: pod, shape: self.shape(of: pod)).bestNode(in: allowed, &self)
     }

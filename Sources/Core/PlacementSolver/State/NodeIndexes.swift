@@ -133,12 +133,16 @@ struct NodeIndexes: Sendable {
 
 extension DeviceTable {
     /// The buckets of a pool's devices in a `PartIndex`.
-    func partBits(of pool: Int) -> UInt64 {
-        var bits: UInt64 = 0
+    func partBits(of pool: Int) -> UInt128 {
+        let rule = self.rule(of: pool)
+        var bits: UInt128 = 0
         for device in 0..<self.devices(of: pool).count {
             let load = self.loads[self.devices(of: pool).lowerBound + device]
-            guard !load.isIdle, !load.isTakenWhole, load.thousandths < 1000 else { continue }
-            bits |= PartIndex.bit(left: self.mostLeft(in: pool, at: device))
+            guard !load.isIdle, !load.isTakenWhole, load.thousandths < 1000,
+                rule.isExclusive || load.clientCount < rule.slotsPerDevice
+            else { continue }
+            bits |= PartIndex.bit(left: self.mostLeft(in: pool, at: device), isCompute: false)
+            if rule.memoryMiBPerDevice >= 0 { bits |= PartIndex.bit(left: 1000 - load.thousandths, isCompute: true) }
         }
         return bits
     }

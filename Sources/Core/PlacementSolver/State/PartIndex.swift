@@ -2,16 +2,16 @@
 /// request fits.
 ///
 /// A node is in one bucket for each distinct free share of its devices in the row. Idle devices, and those that are taken whole, are left out.
-/// Buckets are 16 thousandths wide.
+/// Buckets are 16 thousandths wide. The first 64 are for free memory, and the others for free compute, because either can run out.
 struct PartIndex: Sendable {
     private static let width: Int32 = 16
-    static let bucketCount = 64
+    static let bucketCount = 128
 
     private var buckets: [NodeBitset]
-    private var occupied: UInt64 = 0
+    private var occupied: UInt128 = 0
     private var countByBucket: [Int32]
     /// The buckets that contain each node, as bits.
-    private var bucketsByNode: [UInt64]
+    private var bucketsByNode: [UInt128]
     /// The nodes by their idle devices. The free slots of shared devices say little about their free memory.
     private(set) var idleDevices: FreeUnitIndex
 
@@ -24,7 +24,9 @@ struct PartIndex: Sendable {
 
     /// The bit of the bucket for a device in use with this free share.
     @inline(__always)
-    static func bit(left: Int32) -> UInt64 { 1 << UInt64(min(left, 999) / Self.width) }
+    static func bit(left: Int32, isCompute: Bool) -> UInt128 {
+        1 << (max(0, min(left, 999)) / Self.width + (isCompute ? 64 : 0))
+    }
 
     /// - Parameter level: The level of the node's free CPU.
     mutating func update(node: Int, pool: Int, of devices: DeviceTable, level: Int) {
@@ -32,21 +34,21 @@ struct PartIndex: Sendable {
         self.idleDevices.update(node: node, freeUnits: devices.idleCount(of: pool), level: level)
     }
 
-    /// - Parameter bits: The union of `bit(left:)` over the node's devices in use.
-    private mutating func update(node: Int, bits: UInt64) {
+    /// - Parameter bits: The union of `bit(left:isCompute:)` over the node's devices in use.
+    private mutating func update(node: Int, bits: UInt128) {
         let old = self.bucketsByNode[node]
         var changed = old ^ bits
         while changed != 0 {
             let bucket = changed.trailingZeroBitCount
             changed &= changed - 1
-            if bits & (1 << UInt64(bucket)) != 0 {
+            if bits & (1 << bucket) != 0 {
                 self.buckets[bucket].insert(node)
                 self.countByBucket[bucket] += 1
-                self.occupied |= 1 << UInt64(bucket)
+                self.occupied |= 1 << bucket
             } else {
                 self.buckets[bucket].remove(node)
                 self.countByBucket[bucket] -= 1
-                if self.countByBucket[bucket] == 0 { self.occupied &= ~(1 << UInt64(bucket)) }
+                if self.countByBucket[bucket] == 0 { self.occupied &= ~(1 << bucket) }
             }
         }
         self.bucketsByNode[node] = bits
@@ -62,9 +64,11 @@ struct PartIndex: Sendable {
     /// Visits the `allowed` nodes with a device in use that has about `size` or more left, fullest first, and then those
     /// with an idle device. A node may be visited more than once. See `FreeUnitIndex.visit`.
     @inline(__always)
-    func visit(size: Int32, level: Int, allowed: NodeBitset, _ body: (Int, Bool) -> SearchStep) -> Bool {
+    func visit(size: Int32, isCompute: Bool, level: Int, allowed: NodeBitset, _ body: (Int, Bool) -> SearchStep) -> Bool
+    {
         // A share of memory is rounded down, so the gap may be a thousandth smaller.
-        var open = self.occupied & (~0 << UInt64(max(0, min(size, 1000) - 1) / Self.width))
+        var open = self.occupied & ~(Self.bit(left: size - 1, isCompute: isCompute) - 1)
+        if !isCompute { open &= UInt128(UInt64.max) }
         while open != 0 {
             var step: SearchStep?
             _ = self.buckets[open.trailingZeroBitCount].first(in: allowed) { node in
@@ -79,7 +83,7 @@ struct PartIndex: Sendable {
 
     /// Nodes by bucket, in search order.
     var contents: [IndexBucket] {
-        (0..<Self.bucketCount).filter { self.occupied & (1 << UInt64($0)) != 0 }.map { bucket in
+        (0..<Self.bucketCount).filter { self.occupied & (1 << $0) != 0 }.map { bucket in
             var nodes: [Int] = []
             self.buckets[bucket].forEach { nodes.append($0) }
             return IndexBucket(number: bucket, nodes: nodes)
@@ -87,7 +91,7 @@ struct PartIndex: Sendable {
     }
 
     /// Compares the nodes that a search finds with those of a new index.
-    func checkInvariants(bits: (Int) -> UInt64) {
+    func checkInvariants(bits: (Int) -> UInt128) {
         var fresh = PartIndex(nodeCount: self.bucketsByNode.count)
         for node in self.bucketsByNode.indices { fresh.update(node: node, bits: bits(node)) }
         precondition(
