@@ -298,7 +298,7 @@ struct AfterBindingTests {
             spec: "affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: \(pin)}},",
             "conditions: [{type: PodScheduled, status: 'False', reason: SchedulerError, message: denied by policy}]")
         let objects = [SmallPlan.node("a"), doomed, Self.pod("good", on: nil)]
-        #expect(Self.plan(objects, explain: "default/good").contains("Placed on a"))
+        #expect(Self.plan(objects, explain: "default/good").contains("Would be placed on a"))
         #expect(Self.plan(objects, explain: "default/doomed").contains("denied by policy"))
     }
 

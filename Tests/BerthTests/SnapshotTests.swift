@@ -63,6 +63,6 @@ struct SnapshotTests {
             name: "s.json", bytes: Array(try await self.save(holdsNode: holdsNode).standardOutput.utf8))
         let table = PlanRun(request: PlanRun.Request(atSeconds: Self.now + 86_400)).respond(to: [file]).standardOutput
         #expect(table.contains("NodesReserved") == holdsNode)
-        #expect(table.contains("Placed pods") == !holdsNode)
+        #expect(table.contains("Pods that would be placed") == !holdsNode)
     }
 }

@@ -35,7 +35,7 @@ extension PlanReport {
         var lines = self.heading("Pod \(key)", waiting: key, style) + self.request(of: pod)
         lines.append("")
         if let assignment = self.plan.assignments.first(where: { $0.pod == key }) {
-            lines.append(style.good("Placed") + " on \(assignment.node)")
+            lines.append(style.good("Would be placed") + " on \(assignment.node)")
             lines.append("  devices  " + self.deviceList(assignment))
             if let rank = assignment.rank { lines.append("  rank     \(rank)") }
             lines += self.topLevelGroup(of: key).map { ["", "for the whole gang: --explain \($0)"] } ?? []
@@ -169,12 +169,14 @@ extension PlanReport {
             return lines + running
                 + (shown ?? (running.isEmpty ? ["", "None of its members is running or pending"] : []))
         }
-        lines += ["", "\(placement.placedCount) of \(placement.memberCount) members have a node"]
+        let planned = self.rankMap(of: key)
+        let verb = planned.isEmpty ? "have" : "would have"
+        lines += ["", "\(placement.placedCount) of \(placement.memberCount) members \(verb) a node"]
         if let place = self.place(of: placement) { lines.append("  place       \(place)") }
         if placement.placedCount > 1 { lines.append("  hops        \(placement.crossDomainHops) cross-domain") }
         if let allReduce = placement.allReduce { lines.append("  prediction  \(Self.text(of: allReduce))") }
         lines += placement.notes.map { "  note        \($0)" }
-        return lines + self.runningMembers(of: key) + self.rankMap(of: key) + (shown ?? [])
+        return lines + self.runningMembers(of: key) + planned + (shown ?? [])
     }
 
     private func declaration(of group: PodGroup) -> [String] {
@@ -233,7 +235,7 @@ extension PlanReport {
 
     private func rankMap(of key: PodGroupKey) -> [String] {
         self.table(
-            of: self.placementsInOrder().filter { $0.group == key }.map(\.assignment), title: "Placed by this plan")
+            of: self.placementsInOrder().filter { $0.group == key }.map(\.assignment), title: "Would be placed")
     }
 
     private func table(of members: [Assignment], title: String) -> [String] {

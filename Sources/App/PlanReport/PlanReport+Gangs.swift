@@ -9,7 +9,7 @@ extension PlanReport {
         let placed = self.plan.groups.filter { members[$0.group] != nil }
         guard !placed.isEmpty else { return [] }
         let gangs = placed.map { PlacedGang(group: $0, members: members[$0.group]?.map(\.assignment) ?? []) }
-        var lines = [style.heading("Placed gangs")]
+        var lines = [style.heading("Gangs that would be placed")]
         for equals in gangs.grouped(by: self.likeness) {
             let first = equals[0]
             if equals.count == 1 {

@@ -29,7 +29,7 @@ extension PlanReport {
         }
         if !borrowers.isEmpty {
             lines.append(
-                "placed on borrowed GPUs, and may be stopped: "
+                "would be placed on borrowed GPUs, and may be stopped: "
                     + AmountText.list(NameFolding.fold(borrowers.map(\.pod.description))))
         }
         return lines.isEmpty ? [] : [style.heading("Guaranteed GPUs")] + lines.map { "  " + $0 }

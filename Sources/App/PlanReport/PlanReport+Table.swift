@@ -33,7 +33,7 @@ extension PlanReport {
         var columns = AlignedColumns()
         columns.add("NAMESPACE", "PODS", "NODE", "DEVICES EACH")
         for row in rows { columns.add(row.key.namespace, row.pods, row.key.node.rawValue, row.key.devices) }
-        return [style.heading("Placed pods")] + columns.lines(indentation: 2)
+        return [style.heading("Pods that would be placed")] + columns.lines(indentation: 2)
     }
 
     /// Placed pods with the same key share one row of the table.
