@@ -204,6 +204,15 @@ struct PageAccessTests {
         }
     }
 
+    @Test("a user who may not read the installed settings gets a warning")
+    func forbiddenSettings() async throws {
+        let world = try await World()
+        let token = try await world.token("viewer", listingIn: nil)
+        let client = KubernetesClient(transport: world.transport, credentials: StaticToken(token))
+        let settings = try await LiveSettings(nil, client)
+        #expect(settings.warnings.first?.hasPrefix("warning: the installed settings cannot be read") == true)
+    }
+
     @Test("a user with rights in one namespace gets what the controller has reported there", arguments: ["g", "ml/p"])
     func explainInOneNamespace(name: String) async throws {
         let world = try await World()

@@ -41,7 +41,8 @@ struct PlanCommand: AsyncParsableCommand {
     var context: String?
 
     @Option(
-        name: .customLong("config"), help: "The configuration, see docs/reference/configuration.md.",
+        name: .customLong("config"),
+        help: "The settings, see docs/reference/configuration.md. Default for a live cluster: the installed ones.",
         completion: .file())
     var configurationFile: String?
 

@@ -43,9 +43,10 @@ package struct LivePlan {
         } catch {
             return .failed(.badInput, ["error: \(error)"])
         }
-        var findings: [Finding] = []
-        guard let written = PlanRun.settings(file, findings: &findings) else { return PlanRun.refused(findings) }
-        let readsClaims = file != nil && (written.findsPools || !written.pools.isEmpty)
+        let source = try await LiveSettings(file, client)
+        let findings = source.findings
+        guard let written = source.configuration else { return PlanRun.refused(findings) }
+        let readsClaims = !source.isDefault && (written.findsPools || !written.pools.isEmpty)
         var read: ClusterReader.Contents
         do throws(KubernetesError) {
             read = try await ClusterReader(client).contents(readsClaims: readsClaims, progress: self.run.progress)
@@ -60,25 +61,21 @@ package struct LivePlan {
         read.objects += await ClusterReader(client).records(for: written)
         if written.findsPools { read.objects += await PoolSources(client).objects() }
         let (settings, problems) = await Self.completing(written, from: client)
-        let warnings = problems.map { "warning: \($0)" }
+        let warnings = source.warnings + problems.map { "warning: \($0)" }
         if self.run.request.isStrict, !warnings.isEmpty { return .failed(.badInput, warnings) }
         var run = self.run
         let (prices, failure) = await KarpenterPrices.read(for: settings)
         run.livePrices = prices
+        let ofPrices: [String] = failure.map { ["warning: \($0)"] } ?? []
         var response = run.respond(
             to: read.objects, findings + read.findings, settings,
             doubts: [InputDoubt.unusedSettings(findings)].compactMap(\.self), listed: read.listed)
         response.standardError =
-            SafeText.lines(warnings + (failure.map { ["warning: \($0)"] } ?? [])) + response.standardError
-        if self.run.request.explain != nil, !response.standardOutput.isEmpty, await Self.hasDryRun(client) {
+            SafeText.lines(source.notes + warnings + ofPrices) + response.standardError
+        if self.run.request.explain != nil, !response.standardOutput.isEmpty, source.isDryRun {
             response.standardOutput = DryRunNote.text + response.standardOutput
         }
         return response
-    }
-
-    /// False if the controller is in another namespace than the usual one, or if the user may not read it.
-    private static func hasDryRun(_ client: KubernetesClient) async -> Bool {
-        (try? await Installation(in: "berth-system", configuration: nil, client))?.isDryRun == true
     }
 
     /// Prints each new plan until the output is closed.
@@ -89,10 +86,10 @@ package struct LivePlan {
             let access = try ClusterAccess.find(kubeconfig: self.kubeconfig, context: self.context)
             self.run.progress("connecting to \(access.title) (\(access.server.server))")
             let client = try access.client()
-            var findings: [Finding] = []
             let file = try configurationFile.map { try InputFile(readingFrom: $0) }
-            guard let settings = PlanRun.settings(file, findings: &findings) else { return PlanRun.refused(findings) }
-            Terminal.writeError(PlanRun.text(of: findings))
+            let source = try await LiveSettings(file, client)
+            guard let settings = source.configuration else { return PlanRun.refused(source.findings) }
+            Terminal.writeError(SafeText.lines(source.notes + source.warnings) + PlanRun.text(of: source.findings))
             let watch = PlanWatch(run: self.run, clearsScreen: clearsScreen)
             try await watch.follow(client, settings: settings, print: print)
             return CommandResponse(status: .success)

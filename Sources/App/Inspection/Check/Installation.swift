@@ -15,7 +15,7 @@ struct Installation {
     let image: String?
     private let findings: [Finding]
     private let arguments: [String]
-    private let readyCount: Int
+    let readyCount: Int
     /// The PersistentVolumeClaims that the controller mounts.
     private let claimNames: [String]
 

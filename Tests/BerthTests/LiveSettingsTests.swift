@@ -1,0 +1,64 @@
+import ClusterImport
+import FakeKubernetesAPI
+import KubernetesAPI
+import KubernetesClient
+import Testing
+
+@testable import CommandIO
+@testable import Inspection
+
+@Suite("the settings for a plan of a running cluster")
+struct LiveSettingsTests {
+    private let server = InProcessTransport(FakeAPIServer(now: { 1_764_000_000 }))
+    private var client: KubernetesClient { KubernetesClient(transport: self.server) }
+
+    private func create(_ plural: String, _ text: String, in namespace: String? = nil) async throws {
+        let version = plural == "deployments" ? "apps/v1" : "v1"
+        try await self.client.create(
+            try #require(JSONTree(parsing: text)),
+            in: ResourcePath(apiVersion: version, plural: plural, namespace: namespace))
+    }
+
+    private func install(_ settings: String, in namespace: String = "berth-system") async throws {
+        let deployment = """
+            {"metadata":{"name":"berth","labels":{"app.kubernetes.io/name":"berth"}},"spec":{"selector":\
+            {"matchLabels":{"app":"berth"}},"template":{"metadata":{"labels":{"app":"berth"}},\
+            "spec":{"containers":[{"name":"berth","image":"berth","args":["controller"]}]}}}}
+            """
+        try await self.create("namespaces", #"{"metadata":{"name":"\#(namespace)"}}"#)
+        try await self.create("deployments", deployment, in: namespace)
+        try await self.create(
+            "configmaps", #"{"metadata":{"name":"berth"},"data":{"berth.yaml":"\#(settings)"}}"#, in: namespace)
+    }
+
+    @Test("an explanation follows the installed settings", arguments: ["berth-system", "gpus"])
+    func installed(namespace: String) async throws {
+        try await self.create("namespaces", #"{"metadata":{"name":"ml"}}"#)
+        try await self.create("nodes", Manifest.node("gpu-1"))
+        try await self.create("pods", Manifest.pod("p", gpus: "1"), in: "ml")
+        let plan = LivePlan(run: PlanRun(request: PlanRun.Request(explain: "ml/p")))
+        let before = try await plan.respond(from: self.client)
+        #expect(before.standardOutput.contains("Would be placed on gpu-1") && before.standardError.isEmpty)
+        try await self.install("schedulerNames: [berth, berth-extended]", in: namespace)
+        let after = try await plan.respond(from: self.client)
+        #expect(after.standardOutput.contains("is not among schedulerNames"))
+        #expect(after.standardError.contains("no replica of Berth's controller is ready"))
+    }
+
+    @Test("only the user's own file, which replaces the installed one, may name a Prometheus")
+    func ownFile() async throws {
+        let prometheus = "prometheus: {url: 'http://127.0.0.1:9', tokenFile: token}"
+        try await self.install("{pools: auto, \(prometheus)}")
+        let installed = try await LiveSettings(nil, self.client)
+        #expect(installed.configuration?.findsPools == true && installed.configuration?.prometheus == nil)
+        let own = try await LiveSettings(InputFile(name: "berth.yaml", bytes: Array(prometheus.utf8)), self.client)
+        #expect(own.configuration?.findsPools == false && own.configuration?.prometheus != nil)
+    }
+
+    @Test("of two installations, neither is chosen")
+    func two() async throws {
+        for namespace in ["a", "b"] { try await self.install("preemption: never", in: namespace) }
+        let settings = try await LiveSettings(nil, self.client)
+        #expect(settings.isDefault && settings.warnings.first == "warning: Berth is installed in a and b")
+    }
+}
