@@ -52,6 +52,12 @@ struct ExecutableTests {
             ("echo '{' | $berth plan -f -", 65),
             ("echo 'preemption: maybe' | $berth controller --config /dev/stdin", 65),
             ("$berth --version", 0),
+            ("test $($berth version) = $($berth --version)", 0),
+            ("$berth plan $dump", 3),
+            ("$berth plan $dump --context x", 64),
+            ("$berth queue $dump", 0),
+            ("$berth explain gang ml/llm-13b -f $dump", 3),
+            ("$berth explain llm-13b $dump", 64),
         ])
     func status(line: String, expected: Int32) throws {
         #expect(try BuiltProgram.shell(line).status == expected)

@@ -90,6 +90,21 @@ struct PlanRunTests {
     }
 
     @Test(
+        "a Deployment is explained by a replica that stays pending",
+        arguments: ["deployment/chat", "deploy/chat", "Deployments.apps/chat", "default/chat", "chat"])
+    func deployment(name: String) {
+        let objects = """
+            \(SmallPlan.node("gpu-0"))
+            ---
+            {apiVersion: apps/v1, kind: Deployment, metadata: {name: chat}, spec: {replicas: 9,
+              selector: {matchLabels: {app: chat}},
+              template: {metadata: {labels: {app: chat}}, spec: {\(SmallPlan.containers(gpus: 1))}}}}
+            """
+        let response = PlanRun(request: .init(explain: name)).respond(to: [Manifest.file(objects, name: "input.yaml")])
+        #expect(response.standardOutput.contains("Pending: InsufficientGPUs"), "\(response)")
+    }
+
+    @Test(
         "a name that is not found gets the namespace that was searched, and the node or pod that may be meant",
         arguments: [
             ("gpu-0", "web", "gpu-0 in namespace web; there is node/gpu-0"),

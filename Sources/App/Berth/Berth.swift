@@ -7,18 +7,37 @@ import Controller
 struct Berth: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "berth",
-        abstract: "Places GPU pods and gangs in a Kubernetes cluster, and explains why pods stay pending.",
+        abstract: "Schedules GPU jobs on Kubernetes, buys spot nodes for them, and explains why pods wait.",
+        discussion: """
+            Start without a cluster, in the folder with Berth's README. Price a training job, and see a week's saving:
+
+              berth plan examples/training-cost.yaml --config examples/pools-spot.yaml
+              berth compare examples/made-up-week.json.gz
+
+            Then ask about your own cluster. These commands only read, and need no installation:
+
+              berth plan
+              berth explain pod NAME -n NAMESPACE
+
+            To install Berth, follow docs/guides/install.md. The Debian package has docs and examples in \
+            /usr/share/doc/berth.
+            """,
         version: "0.1.0-dev",
         subcommands: [
             PlanCommand.self, ExplainCommand.self, QueueCommand.self, PoolsCommand.self, ControllerCommand.self,
             SimulateCommand.self, AdviseCommand.self, UsageCommand.self, AuditCommand.self, CleanupCommand.self,
             CheckCommand.self, CompareCommand.self, SnapshotCommand.self, NamesCommand.self, WebhookCommand.self,
+            VersionCommand.self,
         ])
 
     /// From the environment variable `BERTH_COMMIT` of the build, or `unknown`.
     static let commit: String = String(cString: berth_commit())
 
     static func main() async {
+        guard !CommandLine.arguments.isEmpty else {
+            Terminal.writeError("berth: the arguments cannot be read; mount /proc\n")
+            Terminal.exit(ExitStatus.unavailable.rawValue)
+        }
         ProcessMemory.prepareForLargeClusters()
         do {
             var command = try await self.asyncParseAsRoot()

@@ -10,6 +10,7 @@ struct CompareCommand: AsyncParsableCommand {
         commandName: "compare",
         abstract: "Compares the observed bill and waits with Berth's, before and after the switch.",
         discussion: """
+              berth compare examples/made-up-week.json.gz
               berth compare --controller http://localhost:8080
               berth compare -f history.json --config berth.yaml
 
@@ -24,6 +25,9 @@ struct CompareCommand: AsyncParsableCommand {
         completion: .file())
     var files: [String] = []
 
+    @Argument(help: ArgumentHelp("The same as -f.", valueName: "file"), completion: .file())
+    var paths: [String] = []
+
     @Option(name: .customLong("config"), help: "The berth.yaml for -f.", completion: .file())
     var configurationFile: String?
 
@@ -36,11 +40,12 @@ struct CompareCommand: AsyncParsableCommand {
     @Option(name: .shortAndLong, help: "What to print.")
     var output = ComparisonFormat.table
 
-    func validate() throws {
+    mutating func validate() throws {
+        self.files += exchange(&self.paths, with: [])
         guard (self.controller == nil) != self.files.isEmpty else {
             throw ValidationError(
-                "give either -f, or --controller http://localhost:8080 after "
-                    + "kubectl -n berth-system port-forward svc/berth 8080")
+                "give either a history, such as examples/made-up-week.json.gz, or "
+                    + "--controller http://localhost:8080 after kubectl -n berth-system port-forward svc/berth 8080")
         }
         if self.files.count > 1 { throw ValidationError("-f takes one history") }
         if self.controller != nil, self.configurationFile != nil {

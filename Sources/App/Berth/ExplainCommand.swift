@@ -14,7 +14,8 @@ struct ExplainCommand: AsyncParsableCommand {
             If you may list only the pods of your namespace, it shows what the controller has reported on them.
 
               berth explain trainer -n ml
-              berth explain pod/trainer-3
+              berth explain pod trainer-3
+              berth explain deployment/chat
               berth explain node/gpu-7
               berth explain ml/trainer --controller http://127.0.0.1:8080
               berth explain ml/trainer-3 -f cluster.json
@@ -24,9 +25,13 @@ struct ExplainCommand: AsyncParsableCommand {
             """)
 
     @Argument(
-        help: "A pod or a gang: its name, namespace/name, pod/name or podgroup/name. A node: node/name.",
+        help: "A name, namespace/name, or kind/name with a kind such as pod, podgroup, job, deployment or node.",
         completion: ClusterNames.completion(of: .workloads))
     var subject: String
+
+    @Argument(
+        help: "The name, if the first argument is only a kind.", completion: ClusterNames.completion(of: .workloads))
+    var name: String?
 
     @Option(
         name: .shortAndLong,
@@ -42,7 +47,16 @@ struct ExplainCommand: AsyncParsableCommand {
         transform: PlanCommand.seconds)
     var atSeconds: Int64?
 
-    func validate() throws {
+    mutating func validate() throws {
+        if let name = self.name.take() {
+            let parts = name.split(separator: "/").map(String.init)
+            let isFile = [".json", ".yaml", ".yml", ".gz"].contains { name.hasSuffix($0) }
+            guard !isFile, !self.subject.contains("/"), (1...2).contains(parts.count) else {
+                throw ValidationError("name one object, and put -f before files: berth explain pod NAME -f FILE")
+            }
+            self.subject += "/\(parts[parts.count - 1])"
+            if parts.count == 2 { self.namespace = parts[0] }
+        }
         if self.source.controller != nil, self.atSeconds != nil {
             throw ValidationError("--controller cannot be combined with --at")
         }

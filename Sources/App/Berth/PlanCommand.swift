@@ -13,6 +13,7 @@ struct PlanCommand: AsyncParsableCommand {
             Reads nodes, pods, workloads and pod groups as kubectl prints them, or from the cluster itself, and changes nothing.
 
               berth plan
+              berth plan examples/training-cost.yaml --config examples/pools-spot.yaml
               kubectl get nodes,pods -A -o json | berth plan -f -
               berth plan -f cluster.json -f trainer.yaml -o json
               berth plan -f cluster/ --explain ml/trainer-3
@@ -29,6 +30,9 @@ struct PlanCommand: AsyncParsableCommand {
             "Files, folders (every manifest in them) or - for standard input, plain or gzip. May be repeated.",
         completion: .file())
     var files: [String] = []
+
+    @Argument(help: ArgumentHelp("The same as -f.", valueName: "file"), completion: .file())
+    var paths: [String] = []
 
     @Option(
         help: "The kubeconfig, in place of $KUBECONFIG and ~/.kube/config.",
@@ -96,7 +100,8 @@ struct PlanCommand: AsyncParsableCommand {
         return names.isEmpty ? nil : names.prefix(2).joined(separator: ", ") + (names.count > 2 ? ", …" : "")
     }
 
-    func validate() throws {
+    mutating func validate() throws {
+        self.files += exchange(&self.paths, with: [])
         try PlanSource.validate(files: self.files, namesCluster: self.kubeconfig != nil || self.context != nil)
         if self.explain != nil, self.output != .table {
             throw ValidationError(

@@ -39,13 +39,18 @@ struct QueueCommand: AsyncParsableCommand {
 
     @OptionGroup var source: PlanSource
 
+    @Argument(help: ArgumentHelp("The same as -f.", valueName: "file"), completion: .file())
+    var paths: [String] = []
+
     @Option(
         name: .customLong("at"),
         help: ArgumentHelp("The time to plan for, as 2026-12-01T08:00:00Z. Default: now.", valueName: "time"),
         transform: PlanCommand.seconds)
     var atSeconds: Int64?
 
-    func validate() throws {
+    mutating func validate() throws {
+        self.source.files += exchange(&self.paths, with: [])
+        try self.source.validate()
         if self.source.controller != nil, self.atSeconds != nil {
             throw ValidationError("--controller cannot be combined with --at")
         }

@@ -14,6 +14,7 @@ struct SimulateJobsCommand: ParsableCommand {
             Each user, or else each team, has a namespace of its own. If berth.yaml has pools, the loop buys \
             nodes from them. Otherwise a model of kube-scheduler replays the jobs too.
 
+              berth simulate jobs --jobs examples/made-up-jobs.csv --nodes 6
               berth audit -f berth.log -o jobs > jobs.csv
               berth simulate jobs --jobs jobs.csv --nodes 40
               berth simulate jobs --jobs jobs.csv --nodes 48 --config berth.yaml --schedule starts.csv

@@ -25,25 +25,22 @@ extension PlanReport {
     /// All pods and groups that the text can mean, at most one for each namespace.
     ///
     /// - Parameters:
-    ///   - text: `namespace/name`, or as in kubectl: `name`, `pod/name` or `podgroup/name`.
+    ///   - text: `namespace/name`, or as in kubectl: `name`, or `kind/name` for a pod, a PodGroup or a workload.
     ///   - namespace: The namespace to search if the text has none; nil for all.
     public func subjects(called text: String, in namespace: String?) -> [Subject] {
         if let subject = self.subject(named: text) { return [subject] }
-        var (kind, name) = (Substring(), text[...])
-        if let slash = text.firstIndex(of: "/") {
-            (kind, name) = (text[..<slash], text[text.index(after: slash)...])
-            guard Self.podWords.contains(kind.lowercased()) || Self.groupWords.contains(kind.lowercased()) else {
-                return []
-            }
-        }
+        let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+        let (kind, name) = (parts.count == 2 ? SubjectKind(parts[0]) : nil, parts.last ?? text)
+        if parts.count == 2, kind == nil { return [] }
         let places =
             namespace.map { [$0] }
             ?? Set(self.snapshot.pods.map(\.key.namespace) + self.snapshot.groups.map(\.key.namespace)).sorted()
-        return places.compactMap { place in
-            switch self.subject(in: place, String(name), prefersGroup: Self.groupWords.contains(kind.lowercased())) {
-            case .pod(let pod) where Self.groupWords.contains(kind.lowercased()) && pod.name == name: nil
-            case .group where Self.podWords.contains(kind.lowercased()): nil
-            case let found: found
+        return places.compactMap { place -> Subject? in
+            if case .service(let owner)? = kind { return self.replica(in: place, of: ["\(owner)/\(name)"]) }
+            switch self.subject(in: place, name, prefersGroup: kind == .group) {
+            case .pod(let pod) where kind == .group && pod.name == name: return nil
+            case .group where kind == .pod: return nil
+            case let found: return found
             }
         }
     }
@@ -56,7 +53,7 @@ extension PlanReport {
     package func notFound(_ text: String, in namespace: String?, looksElsewhere: Bool = true) -> String {
         let parts = text.split(separator: "/", maxSplits: 1).map(String.init)
         let name = parts.last ?? text
-        let isKind = Self.podWords.union(Self.groupWords).contains(parts.first?.lowercased() ?? "")
+        let isKind = SubjectKind(parts.first ?? "") != nil
         let searched = parts.count == 2 && !isKind ? parts[0] : namespace
         let place = searched.map { "namespace \($0)" } ?? "any namespace"
         let nodes = self.node(NodeName(name)) == nil ? [] : ["node/\(name)"]
@@ -70,17 +67,18 @@ extension PlanReport {
     /// - Parameter text: As for `subjects(called:in:)`.
     package func explanation(ofUnplanned text: String, in namespace: String?) -> String? {
         let parts = text.split(separator: "/", maxSplits: 1).map(String.init)
-        let isQualified = parts.count == 2 && !Self.groupWords.contains(parts[0].lowercased())
-        let suffix = ((isQualified ? parts[0] : namespace).map { " \($0)" } ?? "") + "/\(parts.last ?? text)"
+        // The part before a slash is a namespace or a kind.
+        var suffixes: [String] = parts.count == 2 ? [" \(text)"] : []
+        if parts.count < 2 || SubjectKind(parts[0]) != nil {
+            suffixes.append((namespace.map { " \($0)" } ?? "") + "/\(parts.last ?? text)")
+        }
         for warning in self.warnings where warning.leavesOutWork {
-            guard let title = warning.objects.first(where: { $0.hasSuffix(suffix) }) else { continue }
+            let title = warning.objects.first { object in suffixes.contains { object.hasSuffix($0) } }
+            guard let title else { continue }
             return "\(title)\n\nNot planned: \(warning.message)\n"
         }
         return nil
     }
-
-    private static let podWords: Set<String> = ["pod", "pods", "po"]
-    private static let groupWords: Set<String> = ["podgroup", "podgroups", "pg", "gang", "job"]
 
     private func subject(in namespace: String, _ name: String, prefersGroup: Bool = false) -> Subject? {
         let pod = PodKey(namespace: namespace, name: name)
@@ -88,8 +86,20 @@ extension PlanReport {
         let isGroup = self.snapshot.group(group) != nil
         if self.snapshot.podIndex(of: pod) != nil, !(prefersGroup && isGroup) { return .pod(pod) }
         if isGroup { return .group(group) }
-        // A Job whose pods are no gang is explained by one of them, if possible one that waits.
-        let owned = self.snapshot.pods.filter { $0.key.namespace == namespace && $0.controllerName == name }
-        return (owned.first { $0.node == nil } ?? owned.first).map { .pod($0.key) }
+        return self.representative(in: namespace) { $0.controllerName == name }
+            ?? self.replica(in: namespace, of: prefersGroup ? [] : SubjectKind.services.map { "\($0)/\(name)" })
+    }
+
+    /// - Parameter services: Each as `Kind/name`.
+    private func replica(in namespace: String, of services: [String]) -> Subject? {
+        self.representative(in: namespace) { services.contains($0.replica?.service.name ?? "") }
+    }
+
+    /// A workload whose pods are no gang is explained by one of them, if possible one that stays pending.
+    private func representative(in namespace: String, where isOwned: (PodState) -> Bool) -> Subject? {
+        let owned = self.snapshot.pods.filter { $0.key.namespace == namespace && isOwned($0) }
+        guard let first = owned.first(where: { $0.node == nil }) ?? owned.first else { return nil }
+        let pending = Set(self.plan.pending.map(\.pod))
+        return .pod((owned.first { pending.contains($0.key) } ?? first).key)
     }
 }
