@@ -95,7 +95,7 @@ struct AdviseCommand: AsyncParsableCommand {
         guard !self.watching.watch else {
             return try await self.watching.run(name: self.service ?? self.query ?? "") { self.run(progress: { _ in }) }
         }
-        let progress = ProgressLine(afterSeconds: 1)
+        let progress = ProgressLine()
         var run = self.run { progress.show($0) }
         run.runner = ConcurrentTrialRunner { progress.show("\($0) of \($1) simulations done") }
         let response = await run.respond()

@@ -32,7 +32,7 @@ struct AuditCommand: ParsableCommand {
     var output: AuditFormat = .table
 
     func run() throws {
-        let progress = ProgressLine(afterSeconds: 1)
+        let progress = ProgressLine()
         let response = AuditRun(subject: self.subject, output: self.output, progress: { progress.show($0) })
             .respond(toFilesAt: self.files)
         progress.finish()

@@ -58,7 +58,7 @@ struct CompareCommand: AsyncParsableCommand {
     func run() async throws { throw Terminal.write(await self.respond()) }
 
     private func respond() async -> CommandResponse {
-        let progress = ProgressLine(afterSeconds: 1)
+        let progress = ProgressLine()
         defer { progress.finish() }
         if let file = self.files.first {
             return CompareRun.respond(

@@ -114,7 +114,7 @@ struct PlanCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let progress = ProgressLine(afterSeconds: 1)
+        let progress = ProgressLine()
         var request = PlanRun.Request(
             output: self.output, explain: self.explain, explainNamespace: self.explainNamespace ?? self.namespace,
             title: self.files.isEmpty ? nil : Self.title(of: self.files),
@@ -127,7 +127,10 @@ struct PlanCommand: AsyncParsableCommand {
             let isWatchable = Terminal.isOutputTerminal && self.output != .html
             let failure = await live.watch(
                 configurationFile: self.configurationFile, clearsScreen: isWatchable,
-                print: { Terminal.writeToReader($0) })
+                print: {
+                    progress.finish()
+                    return Terminal.writeToReader($0)
+                })
             progress.finish()
             throw Terminal.write(failure)
         }

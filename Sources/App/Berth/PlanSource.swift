@@ -69,7 +69,7 @@ struct PlanSource: ParsableArguments {
     }
 
     private func plan(_ request: PlanRun.Request) async -> CommandResponse {
-        let progress = ProgressLine(afterSeconds: 1)
+        let progress = ProgressLine()
         defer { progress.finish() }
         let run = PlanRun(request: request, progress: { progress.show($0) })
         guard self.files.isEmpty else {

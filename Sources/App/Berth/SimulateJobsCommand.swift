@@ -117,7 +117,7 @@ struct SimulateJobsCommand: ParsableCommand {
     }
 
     func run() throws {
-        let progress = ProgressLine(afterSeconds: 1)
+        let progress = ProgressLine()
         var run = JobsRun(jobsFile: self.jobs, nodeCount: self.nodes)
         (run.gpusPerNode, run.spotFolder, run.ledgerFile) = (self.gpusPerNode, self.spot, self.ledger)
         (run.nodeListFile, run.spreadSlowdown) = (self.nodeList, self.spreadSlowdown)

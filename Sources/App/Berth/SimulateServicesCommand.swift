@@ -38,7 +38,7 @@ struct SimulateServicesCommand: ParsableCommand {
     var output: OutputFormat = .table
 
     func run() throws {
-        let progress = ProgressLine(afterSeconds: 1)
+        let progress = ProgressLine()
         var run = ServicesRun(servicesFile: self.services, demandFile: self.demand, configurationFile: self.config)
         (run.spotFolder, run.ledgerFile, run.output) = (self.spot, self.ledger, self.output)
         run.progress = { progress.show($0) }

@@ -1,50 +1,55 @@
 import Primitives
 import Synchronization
 
-/// Prints the current step to standard error, if the command takes longer than a short delay.
+/// Prints the current step to standard error, at most every two seconds. Shorter work prints nothing.
 ///
-/// Call `show` at the start of each step and `finish` at the end. Nothing is printed until the delay has passed.
+/// Call `show` at the start of each step and `finish` at the end.
 package final class ProgressLine: Sendable {
-    private struct State {
+    /// Decides which steps are printed. Times count from the start of the work.
+    struct Pace {
+        private static let pause: Duration = .seconds(2)
+
+        /// Nil once it is printed.
         var step: String?
-        var isDue = false
-        var isFinished = false
+        private var due: Duration = Self.pause
+
+        mutating func takeStep(at now: Duration) -> String? {
+            guard now >= self.due, let step = self.step.take() else { return nil }
+            self.due = now + Self.pause
+            return step
+        }
     }
 
-    private let state = Mutex(State())
+    /// Nil after `finish`.
+    private let pace = Mutex<Pace?>(Pace())
     private let timer = Mutex<Task<Void, Never>?>(nil)
-    private let due: ContinuousClock.Instant
+    private let start: ContinuousClock.Instant = .now
 
-    package init(afterSeconds delay: Int) {
-        self.due = .now + .seconds(delay)
+    package init() {
         let task = Task.detached { [weak self] in
-            do { try await Task.sleep(for: .seconds(delay)) } catch { return }
-            self?.becomeDue()
+            while self != nil {
+                do { try await Task.sleep(for: .milliseconds(250)) } catch { return }
+                self?.printIfDue()
+            }
         }
         self.timer.withLock { $0 = task }
     }
 
     package func show(_ step: String) {
-        self.state.withLock { state in
-            state.step = step
-            // Check the clock here too, because the timer fires late while calculations occupy all threads.
-            if .now >= self.due { state.isDue = true }
-            if state.isDue, !state.isFinished { Self.print(step) }
-        }
+        self.pace.withLock { $0?.step = step }
+        // The timer fires late while calculations occupy all threads.
+        self.printIfDue()
     }
 
     package func finish() {
-        self.state.withLock { $0.isFinished = true }
+        self.pace.withLock { $0 = nil }
         self.timer.withLock { $0?.cancel() }
     }
 
-    private func becomeDue() {
-        self.state.withLock { state in
-            guard !state.isDue else { return }
-            state.isDue = true
-            if let step = state.step, !state.isFinished { Self.print(step) }
+    private func printIfDue() {
+        self.pace.withLock { pace in
+            guard let step = pace?.takeStep(at: self.start.duration(to: .now)) else { return }
+            Terminal.writeError("berth: \(SafeText.line(step))\n")
         }
     }
-
-    private static func print(_ step: String) { Terminal.writeError("berth: \(SafeText.line(step))\n") }
 }
