@@ -39,12 +39,14 @@ struct BillTests {
         let comparison = try self.autoscaled(self.job("a"), self.job("b"), pool: hasPools ? .gpus : nil).comparison()
         #expect(comparison["billOnDemandUSD"].first == 34.67)
         #expect(self.hours(comparison, "billOnDemandUSD") == [4, 2])
-        #expect(comparison.headline.answer.hasPrefix("The GPU nodes cost $34.67. Berth would have paid $1"))
+        #expect(comparison.headline.answer.hasPrefix("The GPU nodes cost $34.67. Berth would have paid "))
         #expect(comparison.assumes("no pools are configured") == !hasPools)
         // The observed boot replaces the default of five minutes.
         #expect(comparison.figures.first?.verdict == .same)
         guard hasPools else { return }
         #expect(self.hours(comparison, "billWithSpotUSD") == [4, 0.5])
+        #expect(comparison.headline.answer.contains(#/between \$1\S+ without spot and \$4\S+ if spot never fails/#))
+        #expect(comparison.headline.detail.contains(#/^That saves \d+ to 8\d %/#))
         #expect(comparison.billNote?.contains("100 % of the bought GPU time, at 25 % of the price on demand") == true)
     }
 

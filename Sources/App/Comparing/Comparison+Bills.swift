@@ -1,4 +1,5 @@
 import CommandIO
+import PlanReport
 import SchedulingModel
 import TraceReplay
 
@@ -10,10 +11,10 @@ extension Comparison {
     var bills: [Figure] {
         guard self.observed.billUSD != nil else { return [] }
         guard self.work.autoscaling.buys else { return [self.bill("billUSD", "with Berth", self.berth)] }
-        let onDemand = self.onDemand.map { self.bill("billOnDemandUSD", "Berth on demand", $0) }
+        let onDemand = self.onDemand.map { self.bill("billOnDemandUSD", "Berth without spot", $0) }
         let hasSpot = !JobCluster(nodeCount: 0, pools: self.work.autoscaling.pools).spotZones.isEmpty
-        return [onDemand, hasSpot ? self.bill("billWithSpotUSD", "Berth with spot", self.berth) : nil].compactMap(
-            \.self)
+        let withSpot = hasSpot ? self.bill("billWithSpotUSD", "Berth if spot never fails", self.berth) : nil
+        return [onDemand, withSpot].compactMap(\.self)
     }
 
     /// The share of the observed work that a replay has done, if that is too little for a comparison.
@@ -42,6 +43,21 @@ extension Comparison {
         return sentences.isEmpty ? nil : sentences.joined(separator: " ")
     }
 
+    private var buysSpot: Bool { self.berth.schedule.machines.contains { $0.offering.key.capacityType == .spot } }
+
+    var spotCaveat: String? {
+        guard self.buysSpot else { return nil }
+        return "Real spot sells out and is reclaimed, so it saves less, and little for long jobs without checkpoints."
+    }
+
+    /// Which of two replays the other figures come from.
+    var sideNote: String? {
+        guard self.buysSpot, let onDemand else { return nil }
+        let evicted = AmountText.count(onDemand.evictedCount, "job")
+        return "The figures below are with spot."
+            + (onDemand.evictedCount == self.evictedCount ? "" : " Without it, Berth would have evicted \(evicted).")
+    }
+
     private var market: String? {
         guard self.work.autoscaling.pools.contains(where: { $0.offerings.contains { $0.key.capacityType == .spot } })
         else { return "The pools offer no spot machines." }
@@ -60,7 +76,6 @@ extension Comparison {
             return "Berth buys no spot: it costs no less, or this work cannot bear a stop."
         }
         return "Spot has \(NumberText.number(100 * spot / all, 0)) % of the bought GPU time, at "
-            + "\(isGuessed ? "~" : "")\(NumberText.number(100 * paid / list, 0)) % of the price on demand. It is assumed "
-            + "never to sell out or be reclaimed, so that bill is the best case."
+            + "\(isGuessed ? "~" : "")\(NumberText.number(100 * paid / list, 0)) % of the price on demand."
     }
 }

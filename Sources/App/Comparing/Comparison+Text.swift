@@ -59,11 +59,25 @@ extension Comparison {
         let bills = self.bills.filter { $0.berth != nil }
         let amounts = bills.map { "\($0.text($0.berth))\($0.title.dropFirst("Berth".count))" }
         let observed = bills.first.map { $0.text($0.observed) } ?? "-"
-        let saving = bills.contains { $0.verdict == .better } ? [] : ["That saves nothing."]
+        let isRange = Set(bills.map { $0.text($0.berth) }).count > 1
+        let paid = isRange ? "between \(amounts.joined(separator: " and "))" : amounts.first ?? "-"
         return (
-            "The GPU nodes cost \(observed). Berth would have paid \(amounts.joined(separator: ", or ")).",
-            (saving + self.costs).joined(separator: " ")
+            "The GPU nodes cost \(observed). Berth would have paid \(paid).",
+            ([Self.saving(of: bills)] + self.costs).joined(separator: " ")
         )
+    }
+
+    private static func saving(of bills: [Figure]) -> String {
+        let percents: [Double] = bills.map { bill in
+            guard bill.verdict == .better, let observed = bill.observed, let berth = bill.berth else { return 0 }
+            return (100 * (observed - berth) / observed).rounded()
+        }
+        guard let least = percents.min(), let most = percents.max(), most > 0 else { return "That saves nothing." }
+        let (low, high) = (NumberText.number(least, 0), NumberText.number(most, 0))
+        if let dearer = bills.first(where: { $0.verdict == .worse }) {
+            return "That is between \(dearer.change) and \(high) % less."
+        }
+        return least == most ? "That saves \(high) %." : "That saves \(low) to \(high) %."
     }
 
     private func titles(_ verdict: Figure.Verdict) -> String? {
@@ -76,8 +90,10 @@ extension Comparison {
     }
 
     private var costs: [String] {
+        let causes = self.evictions.map(\.cause)
+        let purpose = causes.count == 1 ? " \(causes[0].purpose)" : ""
         let evictions =
-            self.evictedCount > 0 ? "Berth would have evicted \(AmountText.count(self.evictedCount, "job"))." : nil
+            causes.isEmpty ? nil : "Berth would have evicted \(AmountText.count(self.evictedCount, "job"))\(purpose)."
         return [self.titles(.worse), evictions].compactMap(\.self)
     }
 
@@ -92,16 +108,15 @@ extension Comparison {
 
     /// What is said below the bills.
     private var notes: [String] {
-        [self.billNote, self.packing == self.headline.detail ? nil : self.packing].compactMap(\.self)
+        [self.billNote, self.spotCaveat, self.sideNote, self.packing == self.headline.detail ? nil : self.packing]
+            .compactMap(\.self)
     }
 
     private var lines: [String] {
         let (answer, detail) = self.headline
         var lines = self.result?.lines ?? []
-        lines += [
-            detail.isEmpty ? answer : "\(answer) \(detail)",
-            "\(self.summary), until \(UTCCalendar.text(secondsSince1970: self.history.endSeconds)).",
-        ]
+        lines += detail.isEmpty ? [answer] : [answer, detail]
+        lines.append("\(self.summary), until \(UTCCalendar.text(secondsSince1970: self.history.endSeconds)).")
         if let warning { lines.append("Warning: \(warning).") }
         if let first = self.bills.first {
             let rows =
@@ -115,6 +130,10 @@ extension Comparison {
                 [$0.title, $0.text($0.observed), $0.text($0.berth), $0.change]
             }
             lines += [""] + TextTable.lines(["", "OBSERVED", "WITH BERTH", ""], rows, lastIsText: true)
+        }
+        if self.evictedCount > 0 { lines += ["", "What Berth would have evicted"] }
+        for jobs in self.evictions {
+            lines += jobs.sentences.enumerated().map { ($0.offset == 0 ? "  - " : "    ") + $0.element }
         }
         return lines + ["", "What the replay assumes"] + self.assumptions.map { "  - \($0)" }
     }
@@ -157,6 +176,7 @@ extension Comparison {
             .init("warning", .optional(self.warning)), .init("time", .object(time)),
             .init("plots", .object(plots)), .init("notes", .strings(self.notes)),
             .init("result", self.result?.document ?? .null),
+            .init("evictions", .array(self.evictions.map(\.document))),
         ])
     }
 }

@@ -63,7 +63,7 @@ struct Comparison {
     var gangs: [Int] { self.work.jobs.indices.filter { self.work.jobs[$0].pods.count > 1 } }
 
     /// The number of jobs that Berth evicts in the replay.
-    var evictedCount: Int { self.berth.schedule.jobs.count { $0.waits.count > 1 } }
+    var evictedCount: Int { self.berth.evictedCount }
 
     private func figure(
         _ key: String, _ title: String, _ unit: Figure.Unit, noise: Double = 0, _ value: (Side) -> Double?

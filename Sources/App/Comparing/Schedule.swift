@@ -10,6 +10,7 @@ struct Schedule {
         /// The nodes of the first run; empty if the job never started.
         var nodes: [Int] = []
         var hasStartedInPart = false
+        var stops: [JobOutcome.Stop] = []
 
         var waitSeconds: Int { self.waits.reduce(0) { $0 + $1.count } }
     }
@@ -82,6 +83,7 @@ struct Schedule {
             let end = workload.deletionSeconds ?? work.span.upperBound
             let runs = outcome.runs.filter { $0.startSeconds <= end }
             var job = Job(nodes: runs.first?.nodes ?? [], hasStartedInPart: outcome.hasStartedInPart)
+            job.stops = outcome.stops
             var since = min(observed.submitSeconds, outcome.job.submitSeconds)
             for run in runs {
                 job.waits.append((since..<run.startSeconds).clamped(to: work.span))

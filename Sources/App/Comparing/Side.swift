@@ -16,6 +16,8 @@ struct Side {
 
     var longestWaitSeconds: Double? { self.waits.last.map(Double.init) }
 
+    var evictedCount: Int { self.schedule.jobs.count { !$0.stops.isEmpty } }
+
     var gpuHours: Double { self.timeline.total(.workingGPUs) }
 
     /// Nil if no node has a price.

@@ -58,8 +58,15 @@ function drawBills(bills, notes) {
     element('div', { class: verdict }, element('dt', {}, title), element('dd', {}, element('b', {}, amount), change));
   if (bills.length) find('#bills dl').append(bill('Observed', 'same', bills[0].texts[0], ''));
   find('#bills dl').append(...bills.map(({ title, verdict, texts }) => bill(title, verdict, texts[1], texts[2])));
-  find('#bills').append(...notes.map(text => element('p', {}, text)));
+  find('#bills').append(element('p', {}, notes.join(' ')));
   find('#bills').hidden = bills.length + notes.length === 0;
+}
+
+/** A paragraph for each cause. Its settings are between backticks. */
+function drawEvictions(evictions) {
+  const parts = text => text.split('`').map((part, index) => (index % 2 ? element('code', {}, part) : part));
+  find('#evictions').append(...evictions.map(({ texts }) => element('p', {}, parts(texts.join(' ')))));
+  find('#evictions').hidden = evictions.length === 0;
 }
 
 /** After the switch, the result leads, and the replay's answer becomes a heading. */
@@ -70,7 +77,7 @@ function drawResult({ figures, note }, answer) {
   find('#result').hidden = false;
 }
 
-function drawComparison({ answer, detail, summary, warning, jobs, figures, notes, result, assumptions, time, plots }) {
+function drawComparison({ answer, detail, summary, warning, jobs, figures, notes, evictions, result, assumptions, time, plots }) {
   const lead = result ?? { answer, detail, ...time };
   find('#when').textContent = `${result ? 'With Berth' : 'Dry run'} from ${clock(lead.startSeconds)} to ${clock(lead.endSeconds)}`;
   find('#headline').append(`${lead.answer} `, element('span', {}, lead.detail));
@@ -78,6 +85,7 @@ function drawComparison({ answer, detail, summary, warning, jobs, figures, notes
   else find('#remarks').textContent = `${summary}.`;
   const shown = isBill => Object.entries(figures).filter(([key, one]) => one.shown && key.startsWith('bill') === isBill).map(([, one]) => one);
   drawBills(shown(true), result ? [...notes, `${summary}.`] : notes);
+  drawEvictions(evictions);
   if (warning) find('header').append(element('p', { id: 'warning' }, `Warning: ${warning}.`));
   find('#assumptions ul').append(...assumptions.map(text => element('li', {}, text)));
   find('#figures tbody').append(...shown(false).map(figureRow));

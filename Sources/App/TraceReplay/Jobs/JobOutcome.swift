@@ -1,3 +1,5 @@
+package import ControlLoop
+
 /// What became of one job in a replay.
 package struct JobOutcome: Hashable, Sendable {
     /// One run of all the job's pods.
@@ -6,6 +8,15 @@ package struct JobOutcome: Hashable, Sendable {
         package var endSeconds: Int64
         /// The nodes' numbers, in the order of the ranks.
         package var nodes: [Int]
+    }
+
+    /// The loop has ended a run.
+    package struct Stop: Hashable, Sendable {
+        package let reason: EvictionReason
+        /// The position in `runs`.
+        package let runIndex: Int
+        /// What the restart and the repeated work add to the job.
+        package let lostSeconds: Int64
     }
 
     /// Why a job did not finish.
@@ -24,6 +35,8 @@ package struct JobOutcome: Hashable, Sendable {
     var lostPodCount = 0
     /// More than one if the job was interrupted or moved.
     package internal(set) var runs: [Run] = []
+    /// The evictions after which the job went on.
+    package internal(set) var stops: [Stop] = []
     /// How many runs a fault of a node has ended.
     package internal(set) var interruptions = 0
     /// The GPU time that the other members held while they waited for the successor of a lost one.

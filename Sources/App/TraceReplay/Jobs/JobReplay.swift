@@ -223,6 +223,11 @@ package struct JobReplay: LoopReplay {
             case .interrupted, .gangMoves: self.restart(job, because: .interrupted)
             default: self.restart(job, because: .evicted)
             }
+            guard end != .max, let next = self.attempts[job] else { return }
+            let left = Int64(Double(end - self.now) / attempt.pace)
+            let stop = JobOutcome.Stop(
+                reason: reason, runIndex: self.outcomes[job].runs.count - 1, lostSeconds: max(0, next.seconds - left))
+            self.outcomes[job].stops.append(stop)
         case .nominate(_, let node):
             pod.state.nominatedNode = node
             self.update(job, rank: rank, to: pod, by: action)
