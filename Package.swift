@@ -19,11 +19,11 @@ enum Floor: String {
 }
 
 func module(
-    _ name: String, on floor: Floor, imports: [Target.Dependency] = [], resources: [Resource]? = nil,
+    _ name: String, on floor: Floor, imports: [Target.Dependency] = [], exclude: [String] = [],
     linkerSettings: [LinkerSetting]? = nil
 ) -> Target {
     .target(
-        name: name, dependencies: imports, path: "Sources/\(floor.rawValue)/\(name)", resources: resources,
+        name: name, dependencies: imports, path: "Sources/\(floor.rawValue)/\(name)", exclude: exclude,
         swiftSettings: strict, linkerSettings: linkerSettings)
 }
 
@@ -71,6 +71,7 @@ let package = Package(
             name: "CBuildInfo", path: "Sources/C/CBuildInfo",
             cSettings: [.define("BERTH_COMMIT", to: "\"\(Context.environment["BERTH_COMMIT"] ?? "unknown")\"")]),
         .target(name: "CJSONDocument", path: "Sources/C/CJSONDocument", linkerSettings: [.linkedLibrary("simdjson")]),
+        .target(name: "CPageFiles", path: "Sources/C/CPageFiles"),
 
         module("Primitives", on: .core),
         module("SchedulingModel", on: .core, imports: ["Primitives"]),
@@ -128,14 +129,7 @@ let package = Package(
             ]),
 
         module("PlanReport", on: .app, imports: ["KueueAdmission", "Primitives", "SchedulingModel"]),
-        module(
-            "PlanPage", on: .app,
-            // The page's files are part of the executable, which is installed as one file.
-            resources: [
-                "page.html", "page.css", "text.js", "cluster.js", "layout.js", "marks.js", "pen.js", "node.js",
-                "staircase.js", "map.js", "teams.js", "headline.js", "queue.js", "list.js", "trouble.js", "page.js",
-                "theme.js", "compare.html", "compare.css", "compare.js",
-            ].map { .embedInCode("Page/\($0)") }),
+        module("PlanPage", on: .app, imports: ["CPageFiles"], exclude: ["Page"]),
         module("AuditLog", on: .app, imports: ["Digests", "KubernetesAPI"]),
         module("PrometheusClient", on: .app, imports: ["HTTPTransport", "KubernetesAPI"]),
         module("GPUUsage", on: .app, imports: ["PrometheusClient", "SchedulingModel"]),

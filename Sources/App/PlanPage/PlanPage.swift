@@ -1,3 +1,5 @@
+import CPageFiles
+
 /// Creates an HTML page with the plan. It needs no other files, and only sends requests to its own server.
 public enum PlanPage {
     /// - Parameter document: The page's data as JSON. Text in it is never interpreted as HTML.
@@ -6,28 +8,28 @@ public enum PlanPage {
     package static func html(document: String, linksComparison: Bool, isDryRun: Bool = false) -> String {
         let link = #"<a href="compare" title="The bill and the waits, with and without Berth">Compare</a>"#
         let parts = [
-            "page.css": Self.text(PackageResources.page_css),
-            "script": Self.script,
+            "page.css": String(cString: berth_page_style()),
+            "script": String(cString: berth_page_script()),
             "document": Self.escaped(document),
             "mode": isDryRun
                 ? #"<p id="dry-run"><b>Dry run.</b> Berth gives no pod a node, and gated pods stay gated.</p>"# : "",
             "links": linksComparison ? link : "",
         ]
-        return Self.fill(PackageResources.page_html, with: parts)
+        return Self.fill(String(cString: berth_page_html()), with: parts)
     }
 
     /// The page that compares a history with Berth's replay.
     package static func comparison(document: String) -> String {
         let parts = [
-            "page.css": Self.text(PackageResources.page_css + PackageResources.compare_css),
-            "script": Self.text(PackageResources.text_js + PackageResources.theme_js + PackageResources.compare_js),
+            "page.css": String(cString: berth_comparison_style()),
+            "script": String(cString: berth_comparison_script()),
             "document": Self.escaped(document),
         ]
-        return Self.fill(PackageResources.compare_html, with: parts)
+        return Self.fill(String(cString: berth_comparison_html()), with: parts)
     }
 
-    private static func fill(_ template: [UInt8], with parts: [String: String]) -> String {
-        var rest = Self.text(template)[...]
+    private static func fill(_ template: String, with parts: [String: String]) -> String {
+        var rest = template[...]
         var page = ""
         while let start = rest.firstRange(of: "{{"), let end = rest[start.upperBound...].firstRange(of: "}}") {
             page += rest[..<start.lowerBound]
@@ -37,16 +39,6 @@ public enum PlanPage {
         return page + rest
     }
 
-    /// Each file comes after those that it uses.
-    private static let script = [
-        PackageResources.text_js, PackageResources.cluster_js, PackageResources.layout_js, PackageResources.marks_js,
-        PackageResources.pen_js, PackageResources.node_js, PackageResources.staircase_js, PackageResources.map_js,
-        PackageResources.teams_js, PackageResources.headline_js, PackageResources.queue_js, PackageResources.list_js,
-        PackageResources.trouble_js, PackageResources.theme_js, PackageResources.page_js,
-    ].map(Self.text).joined(separator: "\n")
-
-    private static func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
-
     /// Escapes `<`, so that the JSON cannot end its HTML element. In JSON, `<` occurs only in strings, where `\u003c`
     /// means the same.
     private static func escaped(_ document: String) -> String {
@@ -55,6 +47,6 @@ public enum PlanPage {
         for byte in document.utf8 {
             if byte == UInt8(ascii: "<") { bytes += Array(#"\u003c"#.utf8) } else { bytes.append(byte) }
         }
-        return Self.text(bytes)
+        return String(decoding: bytes, as: UTF8.self)
     }
 }
