@@ -18,10 +18,11 @@ package struct HistoryRecorder: Sendable {
     private var elsewhere: [NodeName: [String: ObservedPod]] = [:]
     private var nodesElsewhere: [String: NodeName] = [:]
     private var suspensions = Suspensions()
+    private var launchPrices = LaunchPrices()
 
     /// - Parameter earlier: The history to continue.
     /// - Parameter places: False for a dry run.
-    /// - Parameter price: A node's dollars per hour.
+    /// - Parameter price: The dollars per hour of a node that Berth has not bought.
     package init(
         continuing earlier: History? = nil, places: Bool = false, queue: QueuePolicy,
         limits: History.Limits = History.Limits(), price: @escaping @Sendable (NodeState) -> Double?
@@ -68,14 +69,18 @@ package struct HistoryRecorder: Sendable {
             case .nodeChanged(let node):
                 if !node.devicePools.isEmpty { arrived.append(node.name) }
                 self.take(node)
-            case .nodeRemoved(let name): self.endNode(name.rawValue)
+            case .nodeRemoved(let name):
+                self.launchPrices.remove(node: name)
+                self.endNode(name.rawValue)
             case .podChanged(let pod): self.take(pod)
             case .podRemoved(_, let uid):
                 self.suspensions.forget(uid)
                 self.endPod(uid)
             case .groupChanged(let group): self.gangs.replace(group.key, by: group)
             case .groupRemoved(let key): self.gangs.replace(key, by: nil)
-            case .poolsChanged, .podRefused, .budgetsChanged, .claimChanged, .claimRemoved, .noticed, .leadershipGained,
+            case .claimChanged(let claim): self.take(claim)
+            case .claimRemoved(let token): self.launchPrices.remove(claim: token)
+            case .poolsChanged, .podRefused, .budgetsChanged, .noticed, .leadershipGained,
                 .leadershipLost, .finished, .poolFinished, .tick:
                 break
             }
@@ -100,6 +105,8 @@ package struct HistoryRecorder: Sendable {
     private mutating func replaceAll(by cluster: ObservedCluster) {
         (self.gangs, self.elsewhere, self.nodesElsewhere) = (GangDirectory(cluster.groups), [:], [:])
         self.take(cluster.topology)
+        self.launchPrices = LaunchPrices()
+        for claim in cluster.claims { self.take(claim) }
         for name in Set(self.openNodes.keys).subtracting(cluster.nodes.map(\.name.rawValue)) { self.endNode(name) }
         for uid in Set(self.openPods.keys).subtracting(cluster.pods.map(\.uid)) { self.endPod(uid) }
         for node in cluster.nodes.sorted(by: { $0.name < $1.name }) { self.take(node) }
@@ -116,16 +123,25 @@ package struct HistoryRecorder: Sendable {
     private mutating func take(_ node: NodeState) {
         let name = node.name.rawValue
         guard !node.devicePools.isEmpty else { return self.endNode(name) }
+        self.launchPrices.take(node)
+        let price: Double? = self.launchPrices.dollarsPerHour(of: node.name) ?? self.price(node)
         let facts = RecordedNode.Facts(node)
         if let index = self.openNodes[name], self.history.nodes[index].facts == facts {
             // The configuration may have got a price since the last start.
-            self.history.nodes[index].dollarsPerHour = self.price(node)
+            self.history.nodes[index].dollarsPerHour = price
             return
         }
         self.endNode(name)
         self.openNodes[name] = self.history.nodes.count
         self.history.nodes.append(
-            RecordedNode(name: name, startSeconds: self.now, dollarsPerHour: self.price(node), facts: facts))
+            RecordedNode(name: name, startSeconds: self.now, dollarsPerHour: price, facts: facts))
+    }
+
+    private mutating func take(_ claim: LaunchClaim) {
+        for name in self.launchPrices.take(claim) {
+            guard let index = self.openNodes[name.rawValue] else { continue }
+            self.history.nodes[index].dollarsPerHour = self.launchPrices.dollarsPerHour(of: name)
+        }
     }
 
     private mutating func endNode(_ name: String) {
