@@ -153,7 +153,7 @@ let package = Package(
                 "BerthSettings", "CZlib", "HTTPTransport", "KubernetesAPI", "KubernetesClient", "PlanReport",
                 "Primitives", "PrometheusClient",
             ]),
-        module("ClusterHistory", on: .app, imports: ["CommandIO", "ControlLoop", "SchedulingModel"]),
+        module("ClusterHistory", on: .app, imports: ["CommandIO", "ControlLoop", "PlanReport", "SchedulingModel"]),
         module(
             "Inspection", on: .app,
             imports: [
@@ -267,8 +267,8 @@ let package = Package(
         tests(
             "ComparingTests",
             imports: [
-                "BerthSettings", "ClusterHistory", "CommandIO", "Comparing", "ControlLoop", "SchedulingCycle",
-                "SchedulingModel", "TestSupport",
+                "BerthSettings", "ClusterHistory", "CommandIO", "Comparing", "ControlLoop", "PlanReport",
+                "SchedulingCycle", "SchedulingModel", "TestSupport",
             ]),
         tests(
             "ControlLoopTests",

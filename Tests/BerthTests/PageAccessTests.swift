@@ -124,6 +124,7 @@ struct PageAccessTests {
             ("/explain/gang/g?namespace=ml", [401, 401, 200, 200]), ("/explain/ml/none", [401, 401, 404, 404]),
             ("/explain/web/p", [401, 401, 403, 200]), ("/explain/web/none", [401, 401, 403, 404]),
             ("/queue?namespace=ml", [401, 401, 200, 200]), ("/queue.json?namespace=web", [401, 401, 403, 200]),
+            ("/?namespace=ml", [401, 401, 403, 200]), ("/page.json?namespace=ml", [401, 401, 403, 200]),
             ("/history", [401, 401, 403, 404]), ("/compare?namespace=ml", [401, 401, 403, 404]),
             ("/queue", [401, 401, 403, 200]), ("/queue?namespace=", [401, 401, 403, 200]),
             ("/explain/web/p?namespace=ml", [401, 401, 404, 200]), ("/explain/p", [401, 401, 403, 404]),

@@ -7,6 +7,7 @@ import HTTPTransport
 import KubernetesAPI
 import KubernetesClient
 import LoopImport
+import PlanReport
 import SchedulingModel
 import Testing
 
@@ -87,6 +88,9 @@ struct CapacityControllerTests {
         try await eventually("no claim is left") { try await world.client.launchClaims().count == 0 }
         #expect(world.transport.forbidden.isEmpty)
         try await self.checkMoney(world.controller)
+        let entries = await world.controller.operations.activity.entries
+        #expect(entries.contains { $0.kind == .bought && $0.reason.hasPrefix("gang default/pair does not fit") })
+        #expect(entries.last?.kind == .deleted)
         running.cancel()
         _ = await running.result
     }

@@ -67,6 +67,7 @@ public actor Controller {
     /// What the last plan found missing on existing nodes, compared with their pools' settings.
     var shortfalls = RepeatFilter<OfferingShortfall>()
     var spending = SpendMeter()
+    var activity = ActivityRecorder()
     var isStopping = false
     /// The task that watches and leads, until the controller stops or etcd is restored.
     private var serving: Task<Void, Never>?
@@ -209,6 +210,7 @@ public actor Controller {
         (self.accepted, self.unpublishedDecisions, self.importDue, self.leaseProblem) = (nil, [], nil, nil)
         (self.reporting, self.health, self.queuedWork) = (StatusReporting(), HealthReporting(), QueuedWork())
         (self.otherAutoscaler, self.isStopping) = (nil, false)
+        self.activity.stepDown()
         self.reportWatches()
     }
 
@@ -333,6 +335,7 @@ public actor Controller {
             self.journal.log(.warning, "no longer leading", [("why", why)])
             self.queue = []
             self.marksInQueue = []
+            self.activity.stepDown()
             self.apply(.leadershipLost)
         case .unavailable(let error):
             if case .refused(let status) = error, status.code < 500, status.code != 429 {
@@ -437,6 +440,7 @@ public actor Controller {
         for record in output.decisionRecords { self.journal.audit(record) }
         if self.loop.configuration.worksInBackground { self.unpublishedDecisions += output.decisionRecords }
         self.auditNotices(output)
+        self.noteActivity(output)
         if self.loop.isLeader { self.reporting.events += output.lapsedHolds.map(ClusterEvent.init) }
         self.reporting.events += output.stalledMoves.map(ClusterEvent.init(stalledMoveOf:))
         self.countRepeatedWork(output.actions)
@@ -510,7 +514,7 @@ public actor Controller {
             self.journal.log(.warning, "\(title) was rejected", [("pod", "\(pod)"), ("why", why)])
             if case .evict = action.kind, !action.isDryRun { self.journal.auditRefusedEviction(of: action.target) }
         }
-        if case .succeeded = result { self.notePlacement(action) }
+        if case .succeeded = result { self.noteSuccess(action) }
         // The read updated the cache. Import it too, because the result omits some data, such as the devices reserved
         // for the pod.
         if case .found = result { self.importSoon() }
@@ -531,7 +535,7 @@ public actor Controller {
         self.apply(answers)
     }
 
-    private func notePlacement(_ action: Action) {
+    private func noteSuccess(_ action: Action) {
         switch action.kind {
         case .release(let target, let assignment), .bind(let target, let assignment):
             if let pod = self.loop.pod(target.key)?.state, pod.stopCost.kind == .ends, pod.usesDevices,
@@ -542,7 +546,11 @@ public actor Controller {
             if assignment.isAboveGuarantee { self.reporting.events.append(ClusterEvent(aboveGuarantee: target)) }
             guard let created = self.loop.pod(action.target.key)?.state.creationSeconds, created > 0 else { return }
             self.metrics.observe(.placementTime, [action.kind.title], Double(max(0, Timestamp.seconds - created)))
-        case .evict, .nominate, .read: break
+        case .evict(let target, let reason):
+            guard !action.isDryRun else { return }
+            let fault = self.loop.fault(behind: reason)
+            self.activity.evicted(target.key, reason, fault: fault, atSeconds: Timestamp.seconds)
+        case .nominate, .read: break
         }
     }
 }

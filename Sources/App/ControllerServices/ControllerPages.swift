@@ -124,12 +124,20 @@ struct ControllerPages: Sendable {
             guard let cycle = await self.controller.published?.cycle, var report = await self.controller.report else {
                 return nil
             }
-            report.savings = await self.controller.savings()
+            var operations = await self.controller.operations
+            operations.past = await self.comparison?.keeper.use()
             let now = Int64(Date().timeIntervalSince1970)
-            // Machines cost money also while no plan changes.
-            return self.documents.document(of: cycle, inMinute: report.savings == nil ? 0 : now / 60) {
-                report.pageDocument(title: self.title, atSeconds: now, refresh: Self.refresh)
-            }
+            let fleet = await self.controller.fleet()
+            let key = PageDocuments.Key(
+                cycle: cycle, minute: now / 60, activityRevision: operations.activity.revision,
+                history: operations.past?.span, orders: fleet.orders(besides: []))
+            if let known = self.documents.document(for: key) { return known }
+            report.operations = operations
+            report.savings = await self.controller.savings()
+            report.fleet = fleet
+            let document = report.pageDocument(title: self.title, atSeconds: now, refresh: Self.refresh)
+            self.documents.keep(document, for: key)
+            return document
         }
     }
 
@@ -145,7 +153,7 @@ struct ControllerPages: Sendable {
     /// - Parameter isConfined: Whether the client may ask only about the pods and gangs of `namespace`.
     func explain(_ name: String, in namespace: String?, isConfined: Bool = false) async -> ServedAnswer {
         guard var report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
-        if isConfined { report = report.confined }
+        if isConfined { report = report.confined } else { report.fleet = await self.controller.fleet() }
         func explained(_ text: String) -> ServedAnswer {
             var answer = ServedAnswer.text(self.note + text)
             answer.headers.append((Self.pendingHeader, String(report.plan.pending.count + report.heldByKueueCount)))
@@ -203,14 +211,18 @@ extension ServedAnswer {
 
 /// Caches the web page's data for the newest plan, so that all browsers share one copy.
 private final class PageDocuments: Sendable {
-    private let newest = Mutex<(cycle: UInt64, minute: Int64, document: PageDocument)?>(nil)
-
-    func document(of cycle: UInt64, inMinute minute: Int64, orWrite write: () -> PageDocument) -> PageDocument {
-        if let known = self.newest.withLock({ $0 }), (known.cycle, known.minute) == (cycle, minute) {
-            return known.document
-        }
-        let document = write()
-        self.newest.withLock { $0 = (cycle, minute, document) }
-        return document
+    struct Key: Equatable {
+        let cycle: UInt64
+        /// Machines cost money also while no plan changes.
+        let minute: Int64
+        let activityRevision: Int
+        let history: Range<Int64>?
+        let orders: [MachineOrder]
     }
+
+    private let newest = Mutex<(key: Key, document: PageDocument)?>(nil)
+
+    func document(for key: Key) -> PageDocument? { self.newest.withLock { $0?.key == key ? $0?.document : nil } }
+
+    func keep(_ document: PageDocument, for key: Key) { self.newest.withLock { $0 = (key, document) } }
 }

@@ -4,6 +4,7 @@ import CommandIO
 import ControlLoop
 import Controller
 import FoundationEssentials
+import PlanReport
 import SchedulingModel
 import Services
 import Synchronization
@@ -23,6 +24,7 @@ final class HistoryKeeper: Service, Sendable {
     private let lock: FolderLock?
     private let hasLostHistory: Bool
     private let hasFailedToSave = Atomic(false)
+    private let newestUse = Mutex<PastUse?>(nil)
     private let journal: Journal
     private let thread = Background("history")
 
@@ -38,7 +40,7 @@ final class HistoryKeeper: Service, Sendable {
         let prices = NodePrices(NodePoolBuilder(configuration: settings, topology: Topology()).pools().pools)
         self.recorder = Mutex(
             HistoryRecorder(continuing: earlier, places: places, queue: settings.queue) { node in
-                prices.dollarsPerHour(of: node) ?? Self.priceOfCards(of: node, prices)
+                prices.dollarsPerHour(of: node) ?? prices.priceOfCards(of: node)
             })
         self.hasLostHistory = hadFile && earlier == nil
         self.path = path
@@ -67,6 +69,17 @@ final class HistoryKeeper: Service, Sendable {
 
     /// The content of the history's file.
     func bytes() async -> [UInt8]? { await self.thread.run { try? self.history?.bytes() } }
+
+    /// At most a minute old, and newer while the history is short. Nil until the cluster has been listed.
+    func use() async -> PastUse? {
+        if let known = self.newestUse.withLock({ $0 }) {
+            let freshSeconds: Int64 = min(60, Int64(known.span.count) / 10)
+            if Self.now - known.span.upperBound <= freshSeconds { return known }
+        }
+        let use: PastUse? = await self.thread.run { self.history?.use() }
+        self.newestUse.withLock { $0 = use }
+        return use
+    }
 
     func run() async {
         repeat {
@@ -113,11 +126,5 @@ final class HistoryKeeper: Service, Sendable {
             journal.log(.warning, "invalid history; a new one begins", [("error", "\(error)"), ("keptAs", aside)])
             return nil
         }
-    }
-
-    /// What a cloud charges for the GPUs of a machine without a known type.
-    private static func priceOfCards(of node: NodeState, _ prices: NodePrices) -> Double? {
-        guard node.devicePools.count == 1, let pool = node.devicePools.first, pool.migProfile == nil else { return nil }
-        return pool.product.flatMap(prices.dollarsPerCardHour).map { $0 * Double(pool.deviceCount) }
     }
 }

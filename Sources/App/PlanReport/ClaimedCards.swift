@@ -44,7 +44,11 @@ struct ClaimedCards {
     ///
     /// - Parameter pool: The position of this pool among the node's pools.
     func places(of devices: [ClaimedDevice], pool: Int) -> [ReportValue] {
+        self.cards(of: devices).map { .array([.integer(pool), .integer($0)]) }
+    }
+
+    func cards(of devices: [ClaimedDevice]) -> [Int] {
         let held = devices.filter { !$0.hasAdminAccess && self.places.indices.contains($0.device) }
-        return Set(held.compactMap { self.places[$0.device] }).sorted().map { .array([.integer(pool), .integer($0)]) }
+        return Set(held.compactMap { self.places[$0.device] }).sorted()
     }
 }

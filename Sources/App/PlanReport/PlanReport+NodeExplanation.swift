@@ -12,11 +12,12 @@ extension PlanReport {
         return NodeName(String(parts[1]))
     }
 
-    /// Describes a node's health, past faults, pods and reservations, and why it is kept although it is
+    /// Describes a node's machine, health, past faults, pods and reservations, and why it is kept although it is
     /// unused. Nil if the plan does not have the node.
     public func explanation(ofNode name: NodeName) -> String? {
         guard let node = self.node(name) else { return nil }
-        var lines = ["Node \(name)"] + Self.health(of: node) + Self.history(of: node) + self.podTable(on: name)
+        let machine: NodeMachine? = self.fleet?.machines(of: [node]).first
+        var lines = ["Node \(name)"] + Self.facts(of: node, machine) + Self.history(of: node) + self.podTable(on: name)
         lines += self.reservations(of: name)
         for gang in self.impairedGangs where gang.members.contains(where: { $0.node == name }) {
             lines += self.impairment(of: gang.gang, TableStyle())
@@ -29,16 +30,18 @@ extension PlanReport {
         return SafeText.lines(lines)
     }
 
-    private static func health(of node: NodeState) -> [String] {
+    private static func facts(of node: NodeState, _ machine: NodeMachine?) -> [String] {
         let health = node.health
         var columns = AlignedColumns()
         let since = health.sinceSeconds.map { " since \(UTCCalendar.text(secondsSince1970: $0))" } ?? ""
         columns.add("health", health.state.rawValue + since)
+        if let text = machine?.text { columns.add("machine", text) }
+        if let transition = machine?.transition { columns.add("state", transition.text) }
         for report in node.healthFacts.reports {
             columns.add("reports", report.text + (report.isDoubted ? " (doubted: too many nodes report it)" : ""))
         }
         for pause in node.healthFacts.pauses { columns.add("refusals", Self.message(for: pause)) }
-        if node.hasAccelerators { columns.add("GPU pods", Self.use(of: node)) }
+        if node.hasAccelerators { columns.add("GPU pods", Self.use(of: node, machine?.transition)) }
         if let end = node.endSeconds { columns.add("ends", WaitText.time(end)) }
         for devices in node.numa?.devices ?? [] {
             let free = devices.available.map(String.init).joined(separator: " + ")
@@ -49,8 +52,9 @@ extension PlanReport {
     }
 
     /// How Berth uses the node for new accelerator pods.
-    private static func use(of node: NodeState) -> String {
+    private static func use(of node: NodeState, _ transition: NodeTransition?) -> String {
         if node.isClosed { return node.health.state == .healthy ? "no new ones: the node is cordoned" : "no new ones" }
+        if let transition, transition.kind != .starting { return "no new ones" }
         if node.healthFacts.pauses.contains(where: { $0.isActive && $0.scope == .devices }) {
             return "paused for pods like those that the kubelet refused"
         }

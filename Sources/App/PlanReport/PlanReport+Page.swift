@@ -30,8 +30,11 @@ extension PlanReport {
     public func pageDocument(
         title: String? = nil, atSeconds seconds: Int64, refresh: PageRefresh? = nil
     ) -> PageDocument {
-        let content = ReportValue.object([.init("plan", self.document()), .init("cluster", self.clusterValue())])
-            .text(lineDepth: 0)
+        let machines = self.paidMachines()
+        let members: [ReportValue.Member] = [
+            .init("plan", self.document()), .init("cluster", self.clusterValue(machines)),
+        ]
+        let content = ReportValue.object(members + self.overviewMembers(machines)).text(lineDepth: 0)
         let version = Self.digest(of: content)
         let frame = ReportValue.object([
             .init("title", .optional(self.clusterName ?? title)), .init("time", .integer(seconds)),
@@ -53,22 +56,28 @@ extension PlanReport {
         .object([.init("url", .string(refresh.url)), .init("seconds", .integer(refresh.everySeconds))])
     }
 
-    private func clusterValue() -> ReportValue {
+    private func clusterValue(_ machines: [NodeName: NodeMachine]) -> ReportValue {
         let nodes = self.snapshot.nodes.filter { !$0.devicePools.isEmpty || ClaimedCards($0) != nil }
         let positions = Dictionary(
             nodes.enumerated().map { ($0.element.name, $0.offset) }, uniquingKeysWith: { first, _ in first })
+        let nodeValues: [ReportValue] = nodes.map {
+            .object(self.pageMembers(of: $0) + (machines[$0.name]?.members ?? []))
+        }
+        let waiting: [ReportValue] = self.pendingGPUs().map {
+            .object([.init("pod", .string($0.pod.key.description)), .init("gpus", .integer($0.gpuCount))])
+        }
         return .object([
             .init("nodesWithoutGPUs", .integer(self.snapshot.nodes.count - nodes.count)),
-            .init("nodes", .array(nodes.map(self.value(of:)))),
+            .init("nodes", .array(nodeValues)),
             .init("pods", .array(self.holders(positions, nodes))),
-            .init("waiting", .array(self.pendingRequests())),
+            .init("waiting", .array(waiting)),
         ])
     }
 
-    private func value(of node: NodeState) -> ReportValue {
+    private func pageMembers(of node: NodeState) -> [ReportValue.Member] {
         let zone = self.snapshot.topology.levels.firstIndex { $0.labelKey == Self.zoneLabel }
             .flatMap { node.topologyPath.indices.contains($0) ? node.topologyPath[$0] : nil }
-        return .object([
+        return [
             .init("name", .string(node.name.rawValue)),
             .init("zone", .optional(zone ?? node.labels[Self.zoneLabel])),
             .init("path", .array(node.topologyPath.map(ReportValue.optional))),
@@ -76,7 +85,7 @@ extension PlanReport {
             .init("instanceType", .optional(node.labels["node.kubernetes.io/instance-type"])),
             .init(
                 "pools", .array(node.devicePools.map(Self.value(of:)) + [ClaimedCards(node)?.value].compactMap(\.self))),
-        ])
+        ]
     }
 
     private static let zoneLabel = "topology.kubernetes.io/zone"
@@ -134,7 +143,7 @@ extension PlanReport {
     }
 
     /// The number of GPUs that each pending pod requests. Pods that request none are left out.
-    private func pendingRequests() -> [ReportValue] {
+    func pendingGPUs() -> [(pod: PodState, gpuCount: Int)] {
         let notGPUs = self.selectionsWithoutAccelerators()
         return self.plan.pending.compactMap { pending in
             guard var pod = self.pod(pending.pod) else { return nil }
@@ -144,7 +153,7 @@ extension PlanReport {
                 }
             }
             guard pod.deviceCount > 0 else { return nil }
-            return .object([.init("pod", .string(pending.pod.description)), .init("gpus", .integer(pod.deviceCount))])
+            return (pod: pod, gpuCount: pod.deviceCount)
         }
     }
 

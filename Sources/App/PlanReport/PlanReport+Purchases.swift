@@ -163,7 +163,7 @@ public struct PurchaseReport: Sendable {
     }
 
     /// Dollars with two decimals.
-    static func text(_ microUSD: Int64) -> String {
+    package static func text(_ microUSD: Int64) -> String {
         let cents = microUSD.addingSaturated(5_000) / 10_000
         let rest = cents % 100
         return "\(cents / 100).\(rest < 10 ? "0" : "")\(rest)"

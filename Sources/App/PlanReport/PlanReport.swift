@@ -18,6 +18,12 @@ public struct PlanReport: Sendable {
     package var packing: PackingGain?
     /// Nil unless a controller has paid for machines.
     package var savings: Savings?
+    /// Nil if nothing is known about prices.
+    package var fleet: (any Fleet)?
+    /// Nil unless the report is for a controller's page.
+    package var operations: Operations?
+    /// Says which team owns a pod.
+    package var queuePolicy = QueuePolicy()
     /// The largest first.
     var checkpointSavings: [CheckpointSaving] = []
     /// Nil if no pool is configured.

@@ -27,6 +27,9 @@ package enum ReportValue: Sendable {
 
     package static func optional(_ value: Int64?) -> ReportValue { value.map(ReportValue.integer) ?? .null }
 
+    /// With at most four decimals.
+    static func rounded(_ value: Double) -> ReportValue { .number((value * 1e4).rounded() / 1e4) }
+
     package static func strings(_ values: [String]) -> ReportValue { .array(values.map(ReportValue.string)) }
 }
 

@@ -80,6 +80,7 @@ extension Controller {
     private func finished(_ action: PoolAction, _ result: PoolResult, _ problem: String?, after time: Duration) {
         self.runningPoolActions[action.id] = nil
         if case .forget(let claim) = action.kind, result == .succeeded { self.auditedLaunches.remove(claim.token) }
+        self.activity.finished(action, result, atSeconds: Timestamp.seconds)
         var title = result.title
         if case .launch(let claim) = action.kind, case .launched(let machines) = result, machines.count < claim.minCount
         {

@@ -149,17 +149,12 @@ struct PoolActionPerformer: Sendable {
 
     private func mark(_ target: PodTarget, _ mark: CheckpointMark) async throws(KubernetesError) -> PoolResult {
         let time = mark.byMillis.map(Timestamp.text) ?? "unknown"
-        let byCloud =
-            mark.comesBack
-            ? "is stopped by its cloud for maintenance and restarts afterwards" : "is reclaimed by its cloud"
-        let what =
-            mark.fault.map { "reports \($0)" } ?? (mark.isForReplacement ? "is replaced by a cheaper one" : byCloud)
         // Write the event first, because a pod that is being evicted may be gone before the annotation is written. A
         // failure to write the event is ignored.
         let event = ClusterEvent(
             apiVersion: "v1", kind: "Pod", namespace: target.key.namespace, name: target.key.name, uid: target.uid,
             reason: mark.eviction == nil ? "NodeInterrupted" : "EvictionPlanned",
-            note: (mark.eviction?.sentence(fault: nil) ?? "node \(mark.node) \(what)") + "; checkpoint by \(time)",
+            note: mark.sentence + "; checkpoint by \(time)",
             isWarning: true, action: "Interrupting")
         try? await event.create(with: self.client, at: self.timestamp(), by: self.instance)
         try await self.client.patch(

@@ -35,6 +35,8 @@ extension PlanReport {
             self.purchases = PurchaseReport(
                 plan: obstacles.explaining(published.purchases ?? PurchasePlan()), hoursPerWeek: settings.hoursPerWeek)
         }
+        self.fleet = KnownFleet(pools: settings.pools)
+        self.queuePolicy = settings.planner.queue
         self.impairedGangs = published.impairedGangs
         self.idleHolders = published.idleHolders
         self.gangMoves = published.gangMoves

@@ -46,6 +46,18 @@ extension JobLosses.Loss {
     }
 }
 
+extension CheckpointMark {
+    /// Why the pod should write a checkpoint.
+    var sentence: String {
+        let byCloud =
+            self.comesBack
+            ? "is stopped by its cloud for maintenance and restarts afterwards" : "is reclaimed by its cloud"
+        let what =
+            self.fault.map { "reports \($0)" } ?? (self.isForReplacement ? "is replaced by a cheaper one" : byCloud)
+        return self.eviction?.sentence(fault: nil) ?? "node \(self.node) \(what)"
+    }
+}
+
 extension EvictionReason {
     func sentence(fault: String?) -> String {
         func cause(_ node: NodeName) -> String {
