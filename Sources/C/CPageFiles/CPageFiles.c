@@ -2,7 +2,7 @@
 
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
-// Each script comes after those that it uses.
+// The last script of a page starts it.
 
 const unsigned char *berth_page_html(void) {
     static const unsigned char text[] = {
@@ -14,6 +14,7 @@ const unsigned char *berth_page_html(void) {
 const unsigned char *berth_page_style(void) {
     static const unsigned char text[] = {
 #embed "../../App/PlanPage/Page/page.css" suffix(,)
+#embed "../../App/PlanPage/Page/panels.css" suffix(,)
         0};
     return text;
 }
@@ -33,6 +34,11 @@ const unsigned char *berth_page_script(void) {
 #embed "../../App/PlanPage/Page/queue.js" suffix(,)
 #embed "../../App/PlanPage/Page/list.js" suffix(,)
 #embed "../../App/PlanPage/Page/trouble.js" suffix(,)
+#embed "../../App/PlanPage/Page/panels.js" suffix(,)
+#embed "../../App/PlanPage/Page/chart.js" suffix(,)
+#embed "../../App/PlanPage/Page/cost.js" suffix(,)
+#embed "../../App/PlanPage/Page/usage.js" suffix(,)
+#embed "../../App/PlanPage/Page/activity.js" suffix(,)
 #embed "../../App/PlanPage/Page/theme.js" suffix(,)
 #embed "../../App/PlanPage/Page/page.js" suffix(,)
         0};

@@ -3,7 +3,7 @@
 // A cell is one device that a pod can hold: a GPU or a MIG slice. The width of a slice is its share of the GPU.
 
 class Cluster {
-  constructor({ cluster, plan }) {
+  constructor({ cluster, plan, transitions = [] }) {
     this.plan = plan;
     this.nodesWithoutGPUs = cluster.nodesWithoutGPUs;
     this.nodes = cluster.nodes.map(Cluster.node);
@@ -18,6 +18,10 @@ class Cluster {
       unhealthy.health = `${inWords(state).toLowerCase()}: ${cause}`;
       unhealthy.isBroken = state !== 'Maintenance';
       if (state !== 'Degraded') unhealthy.closed = inWords(state).toLowerCase();
+    }
+    for (const transition of transitions) {
+      const changing = this.nodesByName.get(transition.node);
+      if (changing) changing.transition = transition;
     }
     for (const { name, nodes } of plan.reservations ?? []) {
       for (const reserved of nodes.map(node => this.nodesByName.get(node))) if (reserved) reserved.reservedFor = name;
@@ -57,6 +61,7 @@ class Cluster {
       cells,
       width: Math.max(1, start),
       model: modelName(pool.product, pool.resource),
+      tag: priceTag(node),
       memoryMiB: pool.memoryMiB ?? 0,
     };
   }
@@ -122,6 +127,12 @@ class Cluster {
         rack.shortName = names[index];
       });
     }
+  }
+
+  /** Whether the map has a pod of this namespace. */
+  hasTeam(name) {
+    this.teamNames ??= new Set(this.pods.map(pod => pod.team));
+    return this.teamNames.has(name);
   }
 
   /** The number of cells that a node to buy takes on the map. */

@@ -67,7 +67,6 @@ function drawGains({ savings, packing }, container) {
 }
 
 function savingsText({ spentUSD, onDemandUSD, idleUSD, repeatedUSD }) {
-  const money = value => (value >= 100 ? `$${number(value)}` : dollars(value));
   const isCent = value => Math.abs(value) >= 0.005;
   const saved = onDemandUSD - spentUSD;
   const parts = [
@@ -75,7 +74,7 @@ function savingsText({ spentUSD, onDemandUSD, idleUSD, repeatedUSD }) {
     isCent(repeatedUSD) && `${money(repeatedUSD)} on repeated work`,
   ].filter(Boolean);
   return [
-    `Spent ${money(spentUSD)} since this controller started${parts.length ? ` (${parts.join(', ')})` : ''}: `,
+    `The nodes that Berth bought have cost ${money(spentUSD)} since this controller started${parts.length ? ` (${parts.join(', ')})` : ''}: `,
     isCent(saved)
       ? element('strong', {}, `${money(Math.abs(saved))} ${saved > 0 ? 'less' : 'more'} than on demand`)
       : 'the same as on demand',

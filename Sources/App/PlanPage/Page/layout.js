@@ -4,6 +4,12 @@
 /** The smallest cell height at which cells show names. */
 const NAMED_HEIGHT = 15;
 
+/** The smallest cell height that holds two lines of text. */
+const STACKED_HEIGHT = 28;
+
+/** The smallest cell width at which rows show prices. */
+const TAGGED_WIDTH = 18;
+
 /** Cell sizes to try: those with names first, then by area, the largest first. */
 const CELL_SIZES = [30, 28, 26, 24, 22, 20, 18, 16, 15, 14, 13, 12, 11, 10, 9, 8, 7, 6, 5, 4, 3, 2]
   .flatMap(height =>
@@ -39,14 +45,17 @@ function layOut(cluster, width, height, shown) {
     ...new Set([...nodes.map(node => node.zone ?? ''), ...purchases.map(purchase => purchase.zone)]),
   ].sort();
   const longestName = Math.max(0, ...nodes.map(node => node.shortName.length));
+  const longestTag = Math.max(0, ...nodes.map(node => node.tag.length));
   const area = nodes.reduce((sum, node) => sum + node.width, 0);
   for (const size of CELL_SIZES) {
     // Even without gaps the cells need too much space, so this size is skipped.
     if (area * size[0] * size[1] > width * height) continue;
-    const layout = layOutAt(size, { bands, zones, longestName, width });
+    // Prices must not squeeze the cells, or displace the names.
+    const tagLength = size[0] >= TAGGED_WIDTH ? longestTag : 0;
+    const layout = layOutAt(size, { bands, zones, longestName, longestTag: tagLength, width });
     if (layout.fitsWidth && layout.height <= height) return layout;
   }
-  return layOutAt(CELL_SIZES.at(-1), { bands, zones, longestName, width });
+  return layOutAt(CELL_SIZES.at(-1), { bands, zones, longestName, longestTag, width });
 }
 
 /** For each model and zone, the blocks of nodes, followed by nodes to buy. Models with the most memory come first. */
@@ -79,9 +88,13 @@ function bandsOf(cluster, nodes, purchases) {
   return [...bands.values()].sort((a, b) => b.memoryMiB - a.memoryMiB || (a.model < b.model ? -1 : 1));
 }
 
-function layOutAt([cellWidth, cellHeight], { bands, zones, longestName, width }) {
+function layOutAt([cellWidth, cellHeight], { bands, zones, longestName, longestTag, width }) {
   const named = cellHeight >= NAMED_HEIGHT;
   const isNarrow = width < NARROW;
+  // A node's price is below its name if the row has the height for two lines, and else beside it.
+  const stacksTag = cellHeight >= STACKED_HEIGHT;
+  const nameWidth = Math.min(118, longestName * 6.8 + 12);
+  const tagWidth = longestTag ? longestTag * 6.4 + 12 : 0;
   const layout = {
     cellWidth,
     cellHeight,
@@ -96,7 +109,9 @@ function layOutAt([cellWidth, cellHeight], { bands, zones, longestName, width })
     captions: [],
     cellGap: cellWidth > 8 ? 1 : cellWidth > 4 ? 0.5 : 0,
     rowGap: cellHeight >= NAMED_HEIGHT ? 4 : cellHeight >= 7 ? 2 : 1,
-    nameWidth: named ? Math.min(118, longestName * 6.8 + 12) : 0,
+    stacksTag,
+    tagWidth,
+    nameWidth: !named ? 0 : stacksTag ? Math.max(nameWidth, tagWidth) : nameWidth + tagWidth,
   };
   const spacing = {
     blockGap: named ? (isNarrow ? 10 : 52) : cellWidth > 8 ? 14 : Math.max(3, cellWidth * 0.9),

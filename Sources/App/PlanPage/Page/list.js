@@ -176,7 +176,7 @@ class ListView {
         ),
       );
     }
-    refill(this.container, [...sections, shareSection(page.cluster.plan), moveSection(page.cluster.plan), this.#queue(page), this.#waiting(page), this.#starting(page), this.#inKueue(page)]);
+    refill(this.container, [...sections, moveSection(page.cluster.plan), this.#queue(page), this.#waiting(page), this.#starting(page), this.#inKueue(page), justDoneSection(page)]);
   }
 
   #item({ key, icon, name, lines, isOpen, choose, detail, aside, look = '' }) {
@@ -536,7 +536,7 @@ class ListView {
       ]),
       ...nodes.map(node => [
         node.name,
-        node.health ?? node.closed ?? `${node.freeCount} of ${node.cells.length} free`,
+        node.transition?.state ?? node.health ?? node.closed ?? `${node.freeCount} of ${node.cells.length} free`,
         { kind: 'cell', node: node.name, cell: 0 },
       ]),
     ];

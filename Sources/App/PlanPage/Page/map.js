@@ -59,6 +59,12 @@ class MapView {
   #legend() {
     const nodes = this.isAggregate ? [] : this.layout.rows.map(row => row.node).filter(Boolean);
     return [
+      ['spot', nodes.filter(node => node.capacityType === 'spot'), 'on spot'],
+      ...Object.entries(TRANSITION_LOOKS).map(([state, look]) => [
+        `changing ${look}`,
+        nodes.filter(node => node.transition?.state === state),
+        state,
+      ]),
       ['reserved', nodes.filter(node => node.reservedFor), 'reserved'],
       ['broken', nodes.filter(node => node.isBroken), 'broken'],
       ['broken', nodes.filter(node => node.health && !node.isBroken), 'in maintenance'],
@@ -149,14 +155,7 @@ class MapView {
     const painter = new NodePainter(pen, colours, marks, layout);
     layout.rows.forEach((row, index) => {
       if (row.purchase) return this.#purchasedRow(row);
-      if (layout.nameWidth)
-        pen.text(
-          row.node.shortName,
-          row.block.x,
-          row.y + layout.cellHeight / 2,
-          layout.nameWidth - 8,
-          colours.inkQuiet,
-        );
+      if (layout.nameWidth) this.#nameAndPrice(row);
       painter.drawCells(row.node, row.x, row.y, this.#continuesGang(layout.rows[index - 1], row));
     });
     for (const row of layout.rows) if (row.node) painter.drawState(row.node, row.x, row.y);
@@ -164,6 +163,16 @@ class MapView {
     marks.moves.forEach(([pod, target]) => this.#arrow(pod, target));
     if (marks.ring) this.#ring(marks.ring);
     if (marks.cell) this.#cellNote(marks.cell);
+  }
+
+  #nameAndPrice({ node, block, y }) {
+    const { pen, colours } = this;
+    const { nameWidth, tagWidth, stacksTag, cellHeight } = this.layout;
+    const middle = y + cellHeight / 2;
+    const shift = stacksTag && tagWidth && node.tag ? 6.5 : 0;
+    const room = stacksTag ? nameWidth : nameWidth - tagWidth;
+    pen.text(node.shortName, block.x, middle - shift, room - 8, shift ? colours.ink : colours.inkQuiet);
+    if (tagWidth) pen.text(node.tag, block.x + (stacksTag ? 0 : room), middle + shift, tagWidth - 6, colours.inkQuiet);
   }
 
   /** Whether one gang fills two adjacent rows. */
@@ -394,17 +403,19 @@ class MapView {
   #shape(model, zone, nodes, frame, show) {
     drawStaircase(this, nodes, frame.x, frame.y, frame.width, frame.height);
     const empty = nodes.filter(node => !node.closed && node.freeCount === node.cells.length).length;
-    const [broken, closed, reserved] = [
+    const [broken, closed, reserved, reclaimed, spot] = [
       [node => node.isBroken, 'broken'],
       [node => node.closed && !node.isBroken, 'unavailable'],
       [node => node.reservedFor, 'reserved'],
+      [node => node.transition?.kind === 'reclaimed', 'being reclaimed'],
+      [node => node.capacityType === 'spot', 'on spot'],
     ].map(([isSo, state]) => (nodes.some(isSo) ? `${number(nodes.filter(isSo).length)} ${state}` : null));
     const where = [model, zone].filter(Boolean).join(', ');
     this.shapes.push({
       ...frame,
       model,
       zone,
-      text: [`${where}: ${count(nodes.length, 'node')}`, `${number(empty)} empty`, broken, closed, reserved].filter(Boolean).join(', '),
+      text: [`${where}: ${count(nodes.length, 'node')}`, `${number(empty)} empty`, broken, reclaimed, closed, reserved, spot].filter(Boolean).join(', '),
     });
     const button = element(
       'button',
@@ -414,8 +425,10 @@ class MapView {
     );
     const states = [
       broken && element('button', { type: 'button', class: 'needs', onclick: this.showTrouble }, sample('broken'), broken),
+      reclaimed && element('span', { class: 'needs' }, reclaimed),
       reserved && element('span', { class: 'plans' }, reserved),
       closed,
+      spot,
     ].filter(Boolean);
     const below = frame.y + frame.height + 3;
     const labels = [

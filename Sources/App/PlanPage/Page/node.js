@@ -56,6 +56,8 @@ class NodePainter {
       context.stroke();
     }
     if (node.health) this.#unhealthy(node, x, y, rowWidth);
+    if (node.transition) this.#changing(node, x, y, rowWidth);
+    if (node.capacityType === 'spot') this.#spot(x, y);
     if (node.reservedFor) this.#reserved(node, x + rowWidth, y);
     if (marks.nodes.has(node) && !marks.isTrouble) pen.box(x - 2, y - 2, rowWidth + 4, cellHeight + 4, { line: colours.ink });
   }
@@ -75,6 +77,25 @@ class NodePainter {
       }
     }
     for (const inset of [-1, 0]) pen.box(x + inset, y + inset, width - 2 * inset, cellHeight - 2 * inset, { line: orange });
+  }
+
+  /** A dot on the left edge, which also fits a row without a name. */
+  #spot(x, y) {
+    const radius = this.named ? 2.5 : 1.5;
+    this.pen.dot(x + radius / 2, y + this.cellHeight / 2, radius + 1, this.colours.page);
+    this.pen.dot(x + radius / 2, y + this.cellHeight / 2, radius, this.colours.ink);
+  }
+
+  /** A dotted frame, with the state if the row is large enough. */
+  #changing({ transition: { kind, state } }, x, y, width) {
+    const { pen, colours, cellHeight } = this;
+    const colour = kind === 'reclaimed' ? colours.need : colours.plan;
+    pen.box(x, y, width, cellHeight, { line: colours.page });
+    pen.box(x - 1, y - 1, width + 2, cellHeight + 2, { line: colour, dash: [3, 1.5] });
+    const label = pen.measure(state) + 10;
+    if (cellHeight < 22 || label > width / 2) return;
+    pen.box(x + width - label - 5, y + cellHeight / 2 - 8, label, 16, { fill: colours.page });
+    pen.text(state, x + width - label, y + cellHeight / 2, label - 8, colour);
   }
 
   /** A blue corner, with a gap that sets it off from a blue pod. */
@@ -213,6 +234,11 @@ function cellText(node, cell) {
     );
   }
   if (holders.length > 6) lines.push(element('div', {}, `and ${holders.length - 6} more`));
+  if (node.capacityType) {
+    const price = node.usdPerHour == null ? '' : `, at ${dollars(node.usdPerHour)} an hour`;
+    lines.push(element('div', {}, `The machine is ${node.capacityType}${price}`));
+  }
+  if (node.transition) lines.push(element('div', {}, `The node is ${node.transition.state}: ${node.transition.cause}`));
   if (node.reservedFor) lines.push(element('div', {}, `The node is reserved for ${node.reservedFor}`));
   if (node.health) lines.push(element('div', {}, `The node is ${node.health.replace(/^maintenance/, 'in maintenance')}`));
   const device = cell.pool.mig ? `MIG slice ${cell.pool.mig}` : `GPU ${cell.device}`;

@@ -5,6 +5,8 @@ const byID = id => document.getElementById(id);
 class Page {
   constructor(source) {
     this.selection = selectionFromAddress();
+    this.view = new URLSearchParams(location.hash.slice(1)).get('view') ?? 'map';
+    this.rowLimits = new Map();
     this.shown = null;
     this.changes = [];
     this.showsTeams = this.selection?.kind === 'team';
@@ -20,6 +22,7 @@ class Page {
   /** Shows a new plan. The selection is kept. */
   take(source) {
     const before = this.cluster;
+    this.source = source;
     this.cluster = new Cluster(source);
     this.waiting = waitingItems(this.cluster);
     this.teams = largestTeams(this.cluster, this.teams);
@@ -30,7 +33,7 @@ class Page {
       const pod = this.cluster.pods.find(pod => pod.workload === name || pod.name === name);
       this.selection = item ? { kind: 'waiting', key: item.key } : pod ? { kind: 'work', name: pod.workload } : null;
     }
-    if (this.selection?.kind === 'team' && !this.teams.some(team => team.name === this.selection.name)) this.selection = null;
+    if (this.selection?.kind === 'team' && !this.cluster.hasTeam(this.selection.name)) this.selection = null;
     const changes = before ? changesBetween(before, this.cluster) : [];
     if (changes.length) this.changes = changes;
     byID('title').textContent = source.title ?? '';
@@ -43,17 +46,15 @@ class Page {
 
   select(selection) {
     this.selection = selection;
-    history.replaceState(
-      null,
-      '',
-      selection ? `#${new URLSearchParams(selection)}` : location.pathname + location.search,
-    );
+    // The map shows the selection. On a small screen, the list stays open for its own details.
+    if (selection && this.view !== 'list') this.view = 'map';
     if (selection?.kind === 'cell') this.#bringIntoView(this.cluster.nodesByName.get(selection.node));
     // The list of trouble, or the map on a small screen, would hide the results.
     if (selection?.kind === 'search') {
       this.showsTrouble = false;
-      if (window.innerWidth <= 760) showView('list');
+      if (window.innerWidth <= 760) this.view = 'list';
     }
+    this.#writeAddress();
     const item = selection?.kind === 'waiting' && this.waiting.find(item => item.key === selection.key);
     if (item) byID('spoken').textContent = item.waitsForTurn ? turnSentences(item.turn).join(' ') : item.entry.message;
     this.draw();
@@ -64,6 +65,7 @@ class Page {
   showTrouble(isOpen) {
     this.showsTrouble = isOpen;
     if (isOpen) this.shown = null;
+    if (isOpen && this.view !== 'list') this.view = 'map';
     this.select(null);
   }
 
@@ -82,6 +84,7 @@ class Page {
     this.marks = marksFor(this.selection, this.cluster, this.waiting, this.showsTrouble);
     drawHeadline(this, byID('headline'), byID('strip'));
     drawGains(this.cluster.plan, byID('gains'));
+    drawPanels(this, byID('views'), byID('panel'));
     // The positions of captions depend on the width of the visible map.
     if (byID('map').offsetParent) {
       this.map.draw(this.cluster, this.marks, this.colours, this.shown, {
@@ -92,6 +95,11 @@ class Page {
     }
     this.layout = this.map.layout ?? { named: false };
     this.list.draw(this);
+  }
+
+  #writeAddress() {
+    const named = String(new URLSearchParams({ ...this.selection, ...(this.view === 'map' ? {} : { view: this.view }) }));
+    history.replaceState(null, '', named ? `#${named}` : location.pathname + location.search);
   }
 
   #drawTrouble() {
@@ -114,7 +122,7 @@ class Page {
 
   /** Makes sure that the node's GPUs are drawn: large clusters show them for one model and zone at a time. */
   #bringIntoView(node) {
-    if (window.innerWidth <= 760) showView('map');
+    this.view = 'map';
     if (node && this.map.isAggregate) this.shown = { model: node.model, zone: node.zone ?? '' };
   }
 
@@ -169,7 +177,9 @@ class Page {
     });
     for (const button of document.querySelectorAll('[data-show]')) {
       button.addEventListener('click', () => {
-        showView(button.dataset.show);
+        this.view = button.dataset.show;
+        this.#writeAddress();
+        byID('panel').parentElement.scrollTop = 0;
         this.draw();
       });
     }
@@ -202,7 +212,7 @@ class Page {
 
 /** The selection in the address of a link: `#kind=waiting&key=ml/trainer`. */
 function selectionFromAddress() {
-  const named = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+  const { view, ...named } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
   const isComplete = {
     work: named.name,
     team: named.name,
@@ -245,13 +255,6 @@ function changesBetween(before, after) {
   if (added) changes.push(`${count(added, 'node')} joined`);
   if (removed) changes.push(`${count(removed, 'node')} left`);
   return changes;
-}
-
-/** Small screens show either the map or the list. */
-function showView(view) {
-  document.documentElement.dataset.view = view;
-  for (const button of document.querySelectorAll('[data-show]'))
-    button.setAttribute('aria-pressed', String(button.dataset.show === view));
 }
 
 window.berth = new Page(JSON.parse(byID('document').textContent));

@@ -98,6 +98,14 @@ class Pen {
     context.fill();
   }
 
+  dot(x, y, radius, colour) {
+    const { context } = this;
+    context.fillStyle = colour;
+    context.beginPath();
+    context.arc(x, y, radius, 0, 2 * Math.PI);
+    context.fill();
+  }
+
   hatch(x, y, width, height, colour) {
     const { context } = this;
     const step = height >= 15 ? 8 : 4;

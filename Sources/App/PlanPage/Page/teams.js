@@ -29,10 +29,3 @@ function addTeamShares(gpusByTeam, cell) {
   const running = cell.holders.filter(pod => !pod.starts);
   for (const { team } of running) gpusByTeam.set(team, (gpusByTeam.get(team) ?? 0) + 1 / running.length);
 }
-
-/** What each team holds, beside its guarantee. */
-function shareSection({ shares = [] }) {
-  if (!shares.length) return null;
-  const lines = shares.map(({ message }) => element('li', {}, message));
-  return element('section', {}, element('h2', {}, 'Guaranteed GPUs'), element('ul', { class: 'changes' }, lines));
-}

@@ -48,7 +48,7 @@ function refill(container, children) {
   [...container.querySelectorAll('[data-key]')].find(made => made.dataset.key === focused)?.focus({ preventScroll: true });
 }
 
-/** A small copy of a mark on the map: `reserved`, `broken` or `cordoned`. */
+/** A small copy of a mark, such as `reserved` or `broken`. */
 const sample = mark => element('i', { class: `sample ${mark}` });
 
 /** Names up to this length are not shortened. */
