@@ -1,5 +1,6 @@
 """Uses the controller's page as a person does: picks a gang, reads why a pod waits, sees a placement arrive.
 Then reads the page that `berth plan` writes for a cluster with a queue and a broken node, and a dry run's comparison.
+At last it reads cost, teams and activity while a spot node is reclaimed.
 
 usage: page.py BIN [FOLDER]
 
@@ -13,6 +14,7 @@ import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "Scripts"))
 from browser import Browser  # noqa: E402
+from page_scene import SpotScene  # noqa: E402
 from stage import PODS, Stage  # noqa: E402
 
 HOSTILE = "<img src=x onerror=document.title='broken'>"
@@ -216,6 +218,55 @@ def read_comparison(binaries: pathlib.Path, folder: pathlib.Path, browser: Brows
         stage.stop()
 
 
+def view(browser: Browser, name: str) -> str:
+    """Opens a tab, and returns its text with single spaces."""
+    click(browser, f"[data-show={name}]")
+    return " ".join(text(browser, "main").split())
+
+
+def read_operations(scene: SpotScene, browser: Browser) -> None:
+    lost, _ = scene.train(2)
+    browser.resize(1440, 900)
+    browser.open(scene.pages + "/#view=teams")
+    browser.wait_for("a link opens the teams", "document.getElementById('panel')?.innerText.includes('1 pod')")
+    expect("a team has its use, guarantee, waiting work and cost", "vision 12 16 4 1 pod $32.94" in view(browser, "teams"))
+    expect("the price is that of all nodes", "$81.87 an hour, 2 nodes on spot" in text(browser, "#views"))
+    cost = view(browser, "cost")
+    expect("spending is shown against its limits", "$16.00 an hour, of at most $60.00" in cost and "$20,000" in cost)
+    expect("the history has two charts", browser.value("document.querySelectorAll('figure canvas').length") == 2)
+
+    scene.reclaim(lost)
+    browser.wait_for("the notice", "document.getElementById('views').innerText.includes('1 node being reclaimed')")
+    explanation = scene.page(f"/explain/{lost}")
+    expect("the node's explanation agrees", "spot, $8.00 an hour" in explanation and "being reclaimed" in explanation)
+    view(browser, "activity")
+    click(browser, "#panel button")
+    expect("its name leads to the map", "spot, at $8.00" in text(browser, "#note") and has_colour(browser, "need"))
+    browser.press("Escape")
+    view(browser, "activity")
+    browser.wait_for("the eviction", "document.getElementById('panel').innerText.includes('Evicted research/llm-0')")
+    expect("a purchase has its reason", f"$8.00 an hour Gang research/llm loses node {lost}" in view(browser, "activity"))
+
+
+def check_large_views(browser: Browser) -> None:
+    """Multiplies the data of a page whose controller has stopped."""
+    edit(browser, f"""const hostile = {HOSTILE!r} + 'long'.repeat(20);
+        const many = (length, make) => Array.from({{length}}, (_, index) => make(hostile + index));
+        source.cluster.nodes = many(5000, name => ({{...source.cluster.nodes.at(-1), name}}));
+        source.transitions = many(500, node => ({{node, kind: 'reclaimed', state: 'being reclaimed', cause: hostile}}));
+        source.teams = many(300, name => ({{...source.teams.at(-1), name}}));
+        source.bill = many(40, type => ({{...source.bill[0], type}}));
+        source.operations.activity = many(100, text => ({{time: 1, kind: 'evicted', text, reason: hostile}}))""")
+    fits = "[...document.querySelectorAll('html, main, #views')].every(part => part.scrollWidth <= part.clientWidth)"
+    for width in (1440, 390):
+        browser.resize(width, 900)
+        browser.wait_for("the new size", f"innerWidth === {width}")
+        expect("reclaimed nodes are counted among 5,000", "500 being reclaimed" in view(browser, "map"))
+        for name in ("cost", "teams", "activity"):
+            is_text = HOSTILE in view(browser, name) and browser.value("!document.querySelector('img')")
+            expect(f"the view of {name} fits {width} pixels, and names stay text", is_text and browser.value(fits))
+
+
 def main():
     binaries = pathlib.Path(sys.argv[1]).resolve()
     pictures = pathlib.Path(sys.argv[2]) if len(sys.argv) > 2 else None
@@ -229,6 +280,12 @@ def main():
             play(stage, browser)
             read_plan(binaries, pathlib.Path(folder), browser, pictures)
             read_comparison(binaries, pathlib.Path(folder), browser)
+            scene = SpotScene(binaries, pathlib.Path(folder) / "spot")
+            try:
+                read_operations(scene, browser)
+            finally:
+                scene.stop()
+            check_large_views(browser)
             expect("no script failed", not browser.problems or sys.exit("\n".join(browser.problems)))
         finally:
             if browser:

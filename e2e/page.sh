@@ -8,4 +8,4 @@ if ! command -v chromium >/dev/null; then
     install() { "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends chromium >/dev/null; }
     install || { "${as_root[@]}" apt-get update && install; }
 fi
-exec timeout 110 python3 e2e/page.py "$@"
+exec timeout 240 python3 e2e/page.py "$@"
