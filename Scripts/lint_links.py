@@ -15,7 +15,7 @@ from collections.abc import Iterator
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 INDEX = ROOT / "docs" / "README.md"
 LINK = re.compile(r"\]\((?![a-z]+:)([^)\s]*)\)")
-PATH = re.compile(r"(?<![\w/.:-])(?:docs|examples)/[\w/-]+\.(?:md|json|png|yaml|csv)\b")
+PATH = re.compile(r"(?<![\w/.:-])(?:docs|examples)/[\w/-]+\.(?:md|json|png|yaml|csv)(?:\.gz)?\b")
 
 
 def prose(page: pathlib.Path) -> Iterator[tuple[int, str]]:
