@@ -15,6 +15,7 @@ import tarfile
 import time
 
 import package_files
+from package_manual import lay_out_manual
 
 EPOCH = int(os.environ.get("SOURCE_DATE_EPOCH", 0))
 CREATED = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(EPOCH))
@@ -85,6 +86,8 @@ def main():
     usr, parts = work / "root/usr", package_files.swift_parts(pathlib.Path(sys.argv[6]))
     package_files.write_notices(usr, parts)
     package_files.lay_out_archive(usr, work / f"berth-{version}", parts)
+    lay_out_manual(work / f"berth-{version}")
+    lay_out_manual(usr / "share/doc/berth")
     parts = package_files.lay_out_image(usr, work / "image", parts)
     bill = bill_of_materials(version, sorted((part.name, part.version, part.purl) for part in parts))
     (folder / f"berth-{version}-{architecture}.spdx.json").write_text(json.dumps(bill, indent=1) + "\n")

@@ -45,12 +45,11 @@ built=$("$root/usr/bin/berth" --version)
 [ "${built%% *}" = "$version" ] || { echo "package: $executable is version $built, not $version" >&2; exit 1; }
 ln -s berth "$root/usr/bin/kubectl-berth"
 install -D packaging/kubectl_complete-berth "$root/usr/bin/kubectl_complete-berth"
-mkdir -p "$root"/usr/share/{bash-completion/completions,zsh/vendor-completions,fish/vendor_completions.d,doc/berth/examples}
+mkdir -p "$root"/usr/share/{bash-completion/completions,zsh/vendor-completions,fish/vendor_completions.d,doc/berth}
 "$root/usr/bin/berth" --generate-completion-script bash >"$root/usr/share/bash-completion/completions/berth"
 "$root/usr/bin/berth" --generate-completion-script zsh >"$root/usr/share/zsh/vendor-completions/_berth"
 "$root/usr/bin/berth" --generate-completion-script fish >"$root/usr/share/fish/vendor_completions.d/berth.fish"
-cp LICENSE README.md "$root/usr/share/doc/berth/"
-cp examples/* "$root/usr/share/doc/berth/examples/"
+cp LICENSE "$root/usr/share/doc/berth/"
 python3 -B Scripts/package.py files "$out" "$version" "$architecture" "$work" "$build"
 
 # Equal input gives equal bytes: names in order, one owner, the commit's time.

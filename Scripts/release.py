@@ -111,12 +111,12 @@ class Release:
         return digests[0]
 
     def write_krew_manifest(self, download_url: str) -> None:
-        """As JSON, which is YAML too. Krew's index wants the licence at the top of the installed plugin."""
+        """As JSON, which is YAML too."""
         top = f"berth-{self.version}"
         platforms = [{
             "selector": {"matchLabels": {"os": "linux", "arch": architecture}},
             "uri": f"{download_url.rstrip('/')}/{path.name}", "sha256": sha256(path), "bin": "bin/kubectl-berth",
-            "files": [{"from": f"{top}/share/doc/berth/LICENSE", "to": "LICENSE"}, {"from": f"{top}/*", "to": "."}],
+            "files": [{"from": f"{top}/*", "to": "."}],
         } for architecture, path in self.archives.items()]
         for path in self.archives.values():
             with tarfile.open(path) as archive:

@@ -118,8 +118,13 @@ class Checks:
             mkdir '{PREFIX}' /mnt/bin
             tar -xzf /mnt/berth.tar.gz -C '{PREFIX}' --strip-components=1
             ln -s '{PREFIX}'/bin/* /mnt/bin/
-            berth plan -f '{PREFIX}/{EXAMPLE}'""")
+            berth plan -f '{PREFIX}/examples/eks-p4d.json'""")
         check(f"{name}: unpacked, and the example planned, in {time.monotonic() - start:.1f} s", PLANNED in text, text)
+        text = root.output("sh", "-ec", f"""
+            cd '{PREFIX}'
+            ls docs/guides/install.md
+            berth compare examples/made-up-week.json.gz""")
+        check(f"{name}: it has the manual, and compares the made-up week", "That saves" in text, text)
 
         kubeconfig = copy.deepcopy(self.kubeconfig)
         user, cluster = kubeconfig["users"][0]["user"], kubeconfig["clusters"][0]["cluster"]
