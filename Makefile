@@ -144,6 +144,7 @@ e2e: debug ## manifests against schemas; alert rules; the controller under their
 	@e2e/page.sh .build/debug
 	SWIFT=$(SWIFT) e2e/cluster-api.sh .build/debug/fake-apiserver
 	SWIFT=$(SWIFT) e2e/aws.sh
+	@e2e/release-access.sh
 	@Scripts/package.sh
 	@e2e/package.sh dist .build/debug/fake-apiserver
 

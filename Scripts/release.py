@@ -5,6 +5,8 @@ pins it. Signs both. The folder of the packages gets that chart, a krew manifest
 Needs skopeo, helm and cosign 3, and a login to the registry from `cosign login` or `docker login`. With COSIGN_KEY
 (a file from `cosign generate-key-pair`, or a KMS address) it signs with that key, and calls no service of Sigstore.
 Without it, cosign signs with your OIDC identity, and records that in Sigstore's public log.
+
+Before it builds, it checks that each tool can read from the registry. With --packages it neither builds nor checks.
 """
 
 import argparse
@@ -20,6 +22,7 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
+from release_access import access_problem
 from version import ROOT, current
 
 Json = dict[str, Any]
@@ -163,6 +166,9 @@ def main() -> None:
         sys.exit(f"release: needs {', '.join(missing)}")
     if (key := os.environ.get("COSIGN_KEY")) and "://" not in key and not Path(key).is_file():
         sys.exit(f"release: COSIGN_KEY names no file: {key}")
+    if not arguments.packages and (problem := access_problem(registry, current())):
+        sys.exit(f"release: {problem}\nNothing was built. If the registry refuses only because the repositories are "
+                 "new, run `make package`, and then `make release` with DIST=dist.")
     if not arguments.packages and subprocess.run([ROOT / "Scripts/package.sh"]).returncode:
         sys.exit("release: the packages could not be made")
     packages = (arguments.packages or ROOT / "dist").resolve()
