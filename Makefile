@@ -5,7 +5,6 @@
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
 SEED  ?= $(shell date +%s)000
-DUMP  := examples/eks-p4d.json
 # Every debug build gets these flags, because other flags rebuild everything. They save a quarter of the time;
 # `make test DEBUG_FLAGS=` builds for a debugger. The index store stays, because SwiftPM finds tests in it.
 DEBUG_FLAGS ?= -debug-info-format none -Xswiftc -index-ignore-system-modules
@@ -127,8 +126,9 @@ bench-instructions: build #: count the hot paths' instructions with callgrind an
 	@Scripts/bench_instructions.py Benchmarks/.build/release/BerthBenchmarks
 	@Scripts/bench_pod_instructions.py .build/release/berth
 
-demo: debug ## plan a real cluster's dump, then run the controller on a fake cluster (KEEP=1 leaves it up)
-	@Scripts/demo.sh $(DUMP) $(if $(KEEP),--keep)
+demo: setup ## watch Berth pack pods, buy spot nodes and replace one, on a simulated cluster (KEEP=1 leaves it up)
+	@Scripts/quietly.py 'Building Berth (many minutes the first time):' $(MAKE) --no-print-directory debug
+	@Scripts/demo.py .build/debug .build/demo.html $(if $(KEEP),--keep)
 
 docs/page.png: build ## take the README's picture of the page
 	@Scripts/page_picture.py .build/release/berth $@

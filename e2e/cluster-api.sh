@@ -23,4 +23,4 @@ address=$(grep -oE 'http://[^" ]+' "$work/config" | head -1)
 [ -n "$address" ] || { echo "no server in the kubeconfig"; cat "$work/config"; exit 1; }
 BERTH_FAKE_APISERVER="$address" \
     timeout "${TIMEOUT:-300}" "$swift" test --skip-build --filter CloudProvidersTests.ClusterAPIProviderTests
-timeout "${TIMEOUT:-300}" python3 Scripts/demo_live.py "$(dirname "$server")" --capacity
+timeout "${TIMEOUT:-300}" python3 e2e/acts/run.py "$(dirname "$server")" --capacity

@@ -4,7 +4,7 @@ import Testing
 @testable import CommandIO
 @testable import Inspection
 
-/// The dump that the demo plans. The expected result was worked out by hand.
+/// The dump among the examples. The expected result was worked out by hand.
 @Suite("the checked-in dump of a real cluster")
 struct DumpTests {
     static let examples = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()

@@ -1,6 +1,6 @@
 """The acts about nodes that are bought: a fake API server that simulates Cluster API, and the controller that buys from it.
 
-Played by demo_live.py. Prices are made up; what happens is the product's own doing.
+Played by run.py. Prices are made up; what happens is the product's own doing.
 """
 import time
 

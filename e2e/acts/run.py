@@ -1,11 +1,10 @@
 #!/usr/bin/env python3
-"""Tells the story of a few gangs on one machine: a fake API server, the controller, and what they do to each other.
+"""Tests gangs, purchases, moves and preemption with a fake API server and the controller as processes on 127.0.0.1.
 
-usage: demo_live.py BIN [--keep | --capacity | --karpenter]
+usage: run.py BIN [--capacity | --karpenter]
 
-BIN is the folder with the built `berth` and `fake-apiserver`. With --keep everything stays up until Ctrl-C, and a kubeconfig
-for kubectl is printed. With --capacity only the acts about nodes that are bought are played, with --karpenter
-only those about NodeClaims. Everything listens on 127.0.0.1, and is stopped at the end. Nothing is installed: plain Python 3.
+BIN is the folder with the built `berth` and `fake-apiserver`. With --capacity only the acts about nodes that are bought
+are played, with --karpenter only that about NodeClaims. `make test` plays all of them, in LiveDemoTests.
 """
 import pathlib
 import subprocess
@@ -13,9 +12,11 @@ import sys
 import tempfile
 import time
 
-import demo_capacity
-import demo_karpenter
-import demo_speed
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "Scripts"))
+
+import capacity_acts
+import karpenter_act
+import speed_act
 from stage import PODS, Stage
 
 GROUPS = "/apis/scheduling.x-k8s.io/v1alpha1/namespaces/default/podgroups"
@@ -140,29 +141,23 @@ def tell_of_shrinking(stage):
 
 
 def main():
-    binaries, keep = pathlib.Path(sys.argv[1]), "--keep" in sys.argv[2:]
+    binaries = pathlib.Path(sys.argv[1])
     with tempfile.TemporaryDirectory(prefix="berth-demo-") as folder:
         folder = pathlib.Path(folder)
         if "--karpenter" not in sys.argv[2:]:
-            demo_capacity.play(Stage, binaries, folder / "capacity")
+            capacity_acts.play(Stage, binaries, folder / "capacity")
         if "--capacity" in sys.argv[2:]:
             return
-        demo_karpenter.play(Stage, binaries, folder / "karpenter")
+        karpenter_act.play(Stage, binaries, folder / "karpenter")
         if "--karpenter" in sys.argv[2:]:
             return
-        demo_speed.play(binaries, folder / "speed")
+        speed_act.play(binaries, folder / "speed")
         say("--- and on nodes that are there: what gangs do to each other ---\n")
         stage = Stage(binaries, folder / "live", "--nodes", "4xgpu:8")
         try:
             tell(stage)
             say(f"\nThe same plan as a dry run:   berth plan --kubeconfig {stage.kubeconfig}")
             subprocess.run([binaries / "berth", "plan", "--kubeconfig", stage.kubeconfig], check=False)
-            if keep:
-                say(f"\nStill up. kubectl --kubeconfig {stage.kubeconfig} get pods;   pages: {stage.pages};   Ctrl-C ends it.")
-                while True:
-                    time.sleep(1)
-        except KeyboardInterrupt:
-            say()
         finally:
             stage.stop()
 

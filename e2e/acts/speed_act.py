@@ -1,4 +1,4 @@
-"""The act of the demo in which the controller binds a few hundred pods of mixed sizes, and is timed."""
+"""The act in which the controller binds a few hundred pods of mixed sizes, and is timed."""
 import http.client
 import pathlib
 import random

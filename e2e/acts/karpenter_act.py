@@ -1,9 +1,9 @@
 """A gang's nodes bought from Karpenter: the fake API server simulates it, and each node is a NodeClaim.
 
-Played by demo_live.py. Prices are made up; what happens is the product's own doing.
+Played by run.py. Prices are made up; what happens is the product's own doing.
 """
-import demo_capacity
-from demo_capacity import GROUPS, PODS, say
+import capacity_acts
+from capacity_acts import GROUPS, PODS, say
 
 CLAIMS = "/apis/karpenter.sh/v1/nodeclaims"
 CLASSES = "/apis/karpenter.k8s.aws/v1/ec2nodeclasses"
@@ -52,12 +52,12 @@ def play(stage_type, binaries, folder):
             "spec": {"minMember": 2},
         })
         for rank in range(2):
-            stage.call("POST", PODS, demo_capacity.trainer(rank))
+            stage.call("POST", PODS, capacity_acts.trainer(rank))
         refused = stage.wait_for("north has one machine only", lambda: next((
             r for r in stage.records()
             if r.get("message") == "launch" and r.get("result") == "refused_noCapacity"), None), seconds=60)
         say(f"A gang of two needs two nodes. North has one: no half gang is kept.\n    {refused['problem']}")
-        acts = demo_capacity.Play(stage)
+        acts = capacity_acts.Play(stage)
         stage.wait_for("the gang runs", lambda: acts.runs_on(0) and acts.runs_on(1), seconds=60)
         stage.wait_for("only south's claims are left", lambda: len(claims()) == 2)
         say("South has both:")
