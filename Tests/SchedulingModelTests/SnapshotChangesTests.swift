@@ -34,6 +34,7 @@ struct SnapshotChangesTests {
         "runTime": { $0.runTime.limitSeconds = 60 },
         "queueStanding": { $0.queueStanding = .awaitsMoves },
         "preemptionCount": { $0.preemptionCount = 1 },
+        "cardThousandths": { $0.cardThousandths = 1 },
         "mayBorrow": { $0.mayBorrow.toggle() },
         "boxedStandIn": { $0.standIn = StandIn(for: .controller($0.controller), because: .moved) },
         "succession": { $0.succession = .placedByOthers },

@@ -36,7 +36,7 @@ struct BlockedGuaranteeSearch {
         var found: [Int: BlockedGuarantee] = [:]
         for (position, entry) in plan.queue.enumerated() where due[entry.owner, default: 0] > 0 {
             let pods = entry.pods.compactMap(snapshot.podIndex).map { snapshot.pods[$0] }.filter(\.usesDevices)
-            let thousandths: Int = pods.reduce(0) { $0 + $1.deviceThousandths }
+            let thousandths: Int = pods.reduce(0) { $0 + $1.cardThousandths }
             guard let pod = pods.first, entry.start != .unknown(.doesNotFit),
                 thousandths <= due[entry.owner, default: 0]
             else { continue }
@@ -55,7 +55,7 @@ struct BlockedGuaranteeSearch {
         self.shares = Dictionary(plan.shares.map { ($0.owner, $0) }) { $1 }
         self.nodes = snapshot.nodes.map { node in
             let claimable: Int = node.claimableDevices?.devices.count(where: \.isAccelerator) ?? 0
-            let count: Int = max(claimable, node.devicePools.reduce(0) { $0 + $1.deviceCount })
+            let count: Int = max(claimable, node.cardCount)
             return Node(state: node, thousandths: node.isClosed ? 0 : 1000 * count)
         }
         let placed: [PodKey: NodeName] = Dictionary(plan.assignments.map { ($0.pod, $0.node) }) { $1 }
@@ -65,7 +65,7 @@ struct BlockedGuaranteeSearch {
             if self.shares[pod.key.namespace]?.borrowed ?? 0 > 0, !pod.isDaemonOrStaticPod {
                 self.nodes[index].borrowers.append((pod, Self.cause(protecting: pod, spentBudgets)))
             } else {
-                self.nodes[index].thousandths -= pod.deviceThousandths
+                self.nodes[index].thousandths -= pod.cardThousandths
             }
         }
     }
@@ -79,14 +79,14 @@ struct BlockedGuaranteeSearch {
 
     /// Names the owner and cause that have the most pods in the way. Ties go by the order of the nodes.
     private func blockers(of demand: Demand, like pod: PodState) -> BlockedGuarantee? {
-        let size: Int = max(1, pod.deviceThousandths)
+        let size: Int = max(1, pod.cardThousandths)
         var (placeCount, blockedCount): (Int, Int) = (0, 0)
         var blockers: [(pod: PodState, cause: BlockedGuarantee.Cause)] = []
         for node in self.nodes where node.thousandths >= size && pod.couldUseDevices(of: node.state) {
             let staying: [(pod: PodState, cause: BlockedGuarantee.Cause)] = node.borrowers.compactMap { other, cause in
                 (other.priority > pod.priority ? .higherPriority : cause).map { (other, $0) }
             }
-            let places: Int = max(0, staying.reduce(node.thousandths) { $0 - $1.pod.deviceThousandths }) / size
+            let places: Int = max(0, staying.reduce(node.thousandths) { $0 - $1.pod.cardThousandths }) / size
             placeCount += places
             guard placeCount < demand.podCount else { return nil }
             blockedCount += node.thousandths / size - places

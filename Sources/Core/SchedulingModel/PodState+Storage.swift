@@ -30,6 +30,7 @@ extension PodState {
         var queueStanding = QueueStanding.waiting
         var mayBorrow = true
         var preemptionCount: UInt8 = 0
+        var cardThousandths: Int32?
         var image: ImageID?
         var boxedStandIn: SharedStorage<StandIn>?
         var succession = Succession.placedByBerth

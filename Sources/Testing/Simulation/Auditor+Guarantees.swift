@@ -12,7 +12,7 @@ struct Reclaims {
         _ victim: PodState, for claimant: PodState, among holders: [PodState], _ policy: QueuePolicy
     ) -> String? {
         let (loser, winner) = (policy.owner(of: victim), policy.owner(of: claimant))
-        let held = holders.filter { policy.owner(of: $0) == loser }.reduce(0) { $0 + $1.deviceThousandths }
+        let held = holders.filter { policy.owner(of: $0) == loser }.reduce(0) { $0 + $1.cardThousandths }
         guard held > 1000 * policy.guarantees[loser, default: 0] else {
             return "\(victim.key) is evicted within the guarantee of \(loser)"
         }
@@ -54,7 +54,7 @@ extension Auditor {
                 !pod.yieldsToGuarantees || cluster.budgets.contains { $0.covers(pod) }
             }
             let wanted: Int = pods.filter { isFirm($0) || $0.stopCost.kind == .serves }.reduce(0) {
-                $0 + $1.deviceThousandths
+                $0 + $1.cardThousandths
             }
             return wanted > 1000 * policy.guarantees[owner, default: 0] ? pods.filter(isFirm) : []
         }

@@ -59,7 +59,7 @@ struct EvictionGrounds {
         var held = Dictionary(keys.compactMap { self.view.pods[$0].map { (policy.owner(of: $0.state), 0) } }) { $1 }
         for pod in self.view.pods.values
         where !pod.state.isTerminating && held[policy.owner(of: pod.state)] != nil && self.view.place(of: pod) != nil {
-            held[policy.owner(of: pod.state)]? += pod.state.deviceThousandths
+            held[policy.owner(of: pod.state)]? += pod.state.cardThousandths
         }
         return held.allSatisfy { $1 > 1000 * policy.guarantees[$0, default: 0] }
     }

@@ -48,7 +48,7 @@ extension PlanningCycle {
         guard self.rules.policy.order == .fair, !order.overdue.isEmpty, case let shares = self.currentShares(),
             shares.waitingCountByOwner.count > 1
         else { return order }
-        order.limitBacklogs(by: shares, of: 1000 * self.state.deviceCounts().all)
+        order.limitBacklogs(by: shares, of: 1000 * self.state.cardCount())
         // The oldest workload keeps reserved nodes, so it must be able to reserve some. It takes no free ones that way.
         if let oldest = order.surplus.first, !order.surplus.contains(where: \.isNominated),
             !PreemptionSearch.fits(oldest.subject, on: &self.state)

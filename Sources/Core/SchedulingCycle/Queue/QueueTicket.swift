@@ -30,7 +30,7 @@ struct QueueTicket: Hashable, Sendable {
         var (runSeconds, lacksRunTime, hasService) = (Int64(0), false, false)
         for pod in pods {
             let (runTime, standing) = (pod.runTime, pod.queueStanding)
-            self.thousandths += pod.deviceThousandths
+            self.thousandths += pod.cardThousandths
             self.sinceSeconds = min(self.sinceSeconds, pod.waitingSinceSeconds ?? .max)
             self.mayPreempt = self.mayPreempt && pod.mayPreempt
             if standing.precedence > self.standing.precedence { self.standing = standing }

@@ -12,7 +12,7 @@ struct StartEstimate {
         let ageSeconds: Double
 
         init(_ pod: PodState, atSeconds now: Int64) {
-            self.devices = Double(pod.deviceThousandths) / 1000
+            self.devices = Double(pod.cardThousandths) / 1000
             self.secondsLeft = (pod.isLeaving ? now : pod.runTime.expectedEnd(atSeconds: now)).map { Double($0 - now) }
             self.ageSeconds = Double(pod.secondsRun(atSeconds: now) ?? 0)
         }

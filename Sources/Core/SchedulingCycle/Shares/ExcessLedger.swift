@@ -52,7 +52,7 @@ struct ExcessLedger {
         guard let owner = pods.first.map(self.policy.owner(of:)), var account = self.accounts[owner] else {
             return false
         }
-        let size = pods.reduce(0) { $0 + $1.deviceThousandths }
+        let size = pods.reduce(0) { $0 + $1.cardThousandths }
         let whole = size + (gang.flatMap { self.takenByGang[$0] } ?? 0)
         guard account.spend(size, of: whole) else { return false }
         if pods.contains(where: \.yieldsAfterJobs) {

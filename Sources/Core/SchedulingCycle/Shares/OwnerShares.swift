@@ -32,11 +32,11 @@ struct OwnerShares: Sendable {
     mutating func count(placed pod: PodState, sign: Int) {
         guard self.policy.order == .fair else { return }
         self.add(
-            sign * pod.deviceThousandths, to: self.policy.owner(of: pod),
+            sign * pod.cardThousandths, to: self.policy.owner(of: pod),
             isFirm: !self.policy.guarantees.isEmpty && !pod.yieldsToGuarantees)
         self.small.count(pod, sign: sign)
         if !self.policy.guarantees.isEmpty, pod.yieldsAfterJobs {
-            self.servingThousandthsByOwner.add(sign * pod.deviceThousandths, to: self.policy.owner(of: pod))
+            self.servingThousandthsByOwner.add(sign * pod.cardThousandths, to: self.policy.owner(of: pod))
         }
         if !self.policy.guarantees.isEmpty, pod.evictionsLeftInJob != nil {
             self.podCountByJob.add(sign, to: pod.controller)
@@ -46,9 +46,9 @@ struct OwnerShares: Sendable {
     /// Notes that Berth cannot take back the devices of a counted pod, although the pod itself would allow that.
     mutating func countAsFirm(_ pod: PodState) {
         guard pod.yieldsToGuarantees, !pod.isTerminating else { return }
-        self.firmThousandthsByOwner.add(pod.deviceThousandths, to: self.policy.owner(of: pod))
+        self.firmThousandthsByOwner.add(pod.cardThousandths, to: self.policy.owner(of: pod))
         if pod.yieldsAfterJobs {
-            self.servingThousandthsByOwner.add(-pod.deviceThousandths, to: self.policy.owner(of: pod))
+            self.servingThousandthsByOwner.add(-pod.cardThousandths, to: self.policy.owner(of: pod))
         }
     }
 

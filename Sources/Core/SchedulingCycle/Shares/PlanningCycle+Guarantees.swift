@@ -188,7 +188,7 @@ extension PlanningCycle {
         guard case .group(let top) = unit.subject, case let minimum = self.state.groups.podMinimum(of: top),
             minimum < unit.pods.count, self.obstacleToRecall(of: unit, [:]) == nil
         else { return unit.ticket.thousandths }
-        return unit.pods.map { self.snapshot.pods[$0].deviceThousandths }.sorted().suffix(minimum).reduce(0, +)
+        return unit.pods.map { self.snapshot.pods[$0].cardThousandths }.sorted().suffix(minimum).reduce(0, +)
     }
 
     /// The shares once this plan's victims are gone, and the pods that wait only for that have started.
@@ -211,7 +211,7 @@ extension PlanningCycle {
             let state = self.snapshot.pods[pod]
             defer { shares.count(placed: state, sign: 1) }
             guard state.usesDevices, state.yieldsToGuarantees,
-                !shares.guarantees(state.deviceThousandths, to: self.rules.policy.owner(of: state))
+                !shares.guarantees(state.cardThousandths, to: self.rules.policy.owner(of: state))
             else { continue }
             assignments[index].isAboveGuarantee = true
             gangs.insert(self.state.groups.topGroupByPod[pod])

@@ -29,7 +29,7 @@ struct SmallShares: Sendable {
 
     /// Adds or removes a pod that holds its devices.
     mutating func count(_ pod: PodState, sign: Int) {
-        let thousandths = pod.deviceThousandths
+        let thousandths = pod.cardThousandths
         let kind = Kind(thousandths: thousandths, statedSeconds: pod.runTime.statedSeconds)
         // Members of gangs and replicas of services would fill the share, although no small job runs.
         let isExempt = pod.runTime.isService || kind == .oneDevice && pod.group != nil

@@ -65,6 +65,7 @@ extension PodState {
         pod.key = PodKey(namespace: self.key.namespace, name: "\(name)(\(standIn.cause.rawValue) \(number))")
         (pod.standIn, pod.schedulingPhase, pod.nominatedNode) = (standIn, .awaitingMembers, node)
         (pod.priority, pod.mayPreempt, pod.runTime.isService) = (self.priority, self.mayPreempt, true)
+        pod.cardThousandths = self.cardThousandths
         if let label = policy.ownerLabel { pod.labels[label] = self.labels[label] }
         return pod
     }

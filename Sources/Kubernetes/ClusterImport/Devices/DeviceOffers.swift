@@ -7,13 +7,15 @@ public struct DeviceOffers: Sendable {
     private var nodesWithParts: [ResourceName: Int] = [:]
     private var nodesWithSlots: [ResourceName: Int] = [:]
     private var nodesWithLimit: [String: Int] = [:]
+    private var nodesWithKind: [DevicePool: Int] = [:]
 
     /// Starts with the nodes that the configured pools can buy, so that a request for a shared GPU is recognized before
     /// any such node exists.
     public init(_ configuration: BerthConfiguration) {
         let pools = NodePoolBuilder(configuration: configuration, topology: Topology()).pools().pools
-        for pool in pools.flatMap(\.offerings).flatMap(\.template.devicePools) where pool.handsOutSlots {
-            self.nodesWithSlots[pool.resource, default: 0] += 1
+        for pool in pools.flatMap(\.offerings).flatMap(\.template.devicePools) {
+            self.nodesWithKind[pool.oneDevice, default: 0] += 1
+            if pool.handsOutSlots { self.nodesWithSlots[pool.resource, default: 0] += 1 }
         }
     }
 
@@ -26,6 +28,7 @@ public struct DeviceOffers: Sendable {
     /// - Parameter delta: 1 for an added node, -1 for a removed one.
     mutating func count(_ node: NodeState, by delta: Int) {
         for pool in node.devicePools {
+            self.nodesWithKind[pool.oneDevice, default: 0] += delta
             if case .shared(_, .declared) = pool.kind {
                 self.nodesWithParts[pool.resource, default: 0] += delta
             } else {
@@ -46,6 +49,8 @@ public struct DeviceOffers: Sendable {
         var slotResources: Set<ResourceName> = []
         /// CSI drivers that on some node can attach a limited number of volumes.
         var limitedDrivers: Set<String> = []
+        /// One device of each kind.
+        var kinds: Set<DevicePool> = []
     }
 
     var summary: Summary {
@@ -57,11 +62,18 @@ public struct DeviceOffers: Sendable {
                     $0.value > 0 && $0.key.isAscend && self.nodesWithParts[$0.key, default: 0] == 0
                 }.keys),
             slotResources: Set(self.nodesWithSlots.filter { $0.value > 0 }.keys),
-            limitedDrivers: Set(self.nodesWithLimit.filter { $0.value > 0 }.keys))
+            limitedDrivers: Set(self.nodesWithLimit.filter { $0.value > 0 }.keys),
+            kinds: Set(self.nodesWithKind.filter { $0.value > 0 }.keys))
     }
 }
 
 extension DevicePool {
+    fileprivate var oneDevice: DevicePool {
+        var pool = self
+        (pool.deviceCount, pool.memoryMiBByDevice) = (1, [])
+        return pool
+    }
+
     /// Whether one unit of the resource is less than a whole GPU although its name does not say so.
     fileprivate var handsOutSlots: Bool {
         switch self.kind {
