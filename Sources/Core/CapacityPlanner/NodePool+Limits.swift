@@ -29,6 +29,26 @@ extension NodePool {
 }
 
 extension [NodePool] {
+    /// How many devices all limits allow these empty pools to have together.
+    ///
+    /// Spot counts only in a pool that offers nothing else, because work that cannot be stopped runs on demand.
+    package var buyableDeviceCount: Int {
+        var (pools, total) = (self, 0)
+        for (index, pool) in self.enumerated() {
+            let steady = pool.offerings.filter { $0.key.capacityType == .onDemand }
+            let choices = (steady.isEmpty ? pool.offerings : steady).map {
+                (offering: $0, count: Swift.min(10_000, pool.maxNodes, pools[index].availableCount(of: $0)))
+            }
+            guard
+                let best = choices.max(by: { $0.count * $0.offering.deviceCount < $1.count * $1.offering.deviceCount }),
+                best.offering.deviceCount > 0
+            else { continue }
+            pools.add(best.count, of: best.offering, toPoolAt: index)
+            total += best.count * best.offering.deviceCount
+        }
+        return total
+    }
+
     /// Counts machines towards the `maxNodes` of one pool, and towards the `limits` of all pools in its `limitGroup`.
     package mutating func add(_ count: Int, with capacity: @autoclosure () -> ResourceAmounts?, toPoolAt position: Int)
     {

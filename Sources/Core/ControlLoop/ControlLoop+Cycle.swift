@@ -29,7 +29,8 @@ extension ControlLoop {
             let seconds = self.configuration.wallTime(at: now).seconds
             outcome = PlanOutcome(
                 try self.placer.place(
-                    atSeconds: seconds, foreignPods: self.foreignPods))
+                    atSeconds: seconds, foreignPods: self.foreignPods,
+                    buyableDeviceCount: self.cluster.buyableDeviceCount))
         } catch {
             outcome = PlanOutcome(error)
         }

@@ -22,7 +22,7 @@ public struct PlannerConfiguration: Hashable, Sendable {
     public var preempts = false
     /// The order of waiting workloads, and when they reserve nodes.
     package var queue = QueuePolicy()
-    /// The most devices that the pools may have together. Guarantees are shares of these, if the cluster has fewer.
+    /// The most devices that the pools may have together. Guarantees are shares of these and of the other nodes' devices.
     package var buyableDeviceCount: Int = 0
     /// Pods whose nomination Berth may not write. They reserve no nodes, because that would not hold.
     package var foreignPods: Set<PodKey> = []

@@ -113,15 +113,6 @@ extension BerthConfiguration {
     /// Whether the controller buys nodes, as far as the settings tell.
     package var buysNodes: Bool { self.findsPools || self.pools.contains { $0.provider != nil } }
 
-    /// The most devices that the pools' `maxNodes` allow. Discovered pools count as very large.
-    package var buyableDeviceCount: Int {
-        let limit = 1_000_000_000
-        return self.pools.reduce(self.findsPools ? limit : 0) { sum, pool in
-            let largest = pool.instanceTypes.compactMap { pool.machine($0)?.deviceCount }.max() ?? 0
-            return min(limit, sum + min(limit, pool.maxNodes) * min(limit, largest))
-        }
-    }
-
     /// Whether an hourly limit applies to the pool's purchases. The month's limit alone allows its whole sum per hour.
     package func limitsSpending(of pool: PoolSettings) -> Bool {
         pool.maxPerHourMicroUSD ?? self.capacity.maxPerHourMicroUSD != nil

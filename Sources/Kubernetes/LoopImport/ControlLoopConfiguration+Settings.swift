@@ -12,7 +12,6 @@ extension ControlLoopConfiguration {
         self.health = settings.health.policy
         self.planner.preempts = settings.preemption == .enabled
         self.planner.queue = settings.queue
-        self.planner.buyableDeviceCount = settings.buyableDeviceCount
         self.nominatesReleases = settings.nominations != .preemptors
         self.nominatesPlannedPods = settings.nominations == .planned
         self.joinMillis = max(self.joinMillis, settings.joinSeconds * 1000)

@@ -30,10 +30,39 @@ struct Handovers {
         guard !candidates.isEmpty else { return [] }
         let standIns = self.view.pods.values.filter { $0.state.standIn != nil }.compactMap(\.state.node)
         let held = Set(plan.reservations.flatMap(\.nodes) + standIns)
-        let free = Dictionary(grouping: candidates, by: { PodDemand($0) }).values.filter { pods in
-            !self.view.nodes.values.contains { self.mayBypassRule(pods[0], on: $0, isHeld: held.contains($0.name)) }
+        let borrowers = self.borrowers(among: candidates)
+        let alike = Dictionary(grouping: candidates) { PodDemand($0) }.values.flatMap { pods in
+            Dictionary(grouping: pods) { borrowers.contains($0.key) }
         }
-        return Set(free.joined().map(\.key))
+        let free = alike.filter { wouldBorrow, pods in
+            !self.view.nodes.values.contains {
+                self.mayBypassRule(pods[0], on: $0, isForbidden: wouldBorrow || held.contains($0.name))
+            }
+        }
+        return Set(free.flatMap(\.value).map(\.key))
+    }
+
+    /// The candidates that would take their owners above their guarantees. Pods that have lost their gate count as placed.
+    private func borrowers(among candidates: [PodState]) -> Set<PodKey> {
+        let policy = self.view.configuration.planner.queue
+        guard !policy.guarantees.isEmpty else { return [] }
+        // Services and work that cannot be stopped fill a guarantee first, so their team's jobs do not count for them.
+        func isFirst(_ pod: PodState) -> Bool { pod.replica != nil || !pod.yieldsToGuarantees }
+        var left = policy.guarantees.mapValues { (forJobs: 1000 * $0, forFirst: 1000 * $0) }
+        func count(_ pod: PodState) {
+            left[policy.owner(of: pod)]?.forJobs -= pod.cardThousandths
+            if isFirst(pod) { left[policy.owner(of: pod)]?.forFirst -= pod.cardThousandths }
+        }
+        for pod in self.view.pods.values
+        where !pod.state.isTerminating && (pod.isRival || self.view.place(of: pod) != nil) {
+            count(pod.state)
+        }
+        var borrowers: Set<PodKey> = []
+        for pod in candidates where pod.usesDevices {
+            let rest = left[policy.owner(of: pod)].map { isFirst(pod) ? $0.forFirst : $0.forJobs } ?? 0
+            if rest < pod.cardThousandths { borrowers.insert(pod.key) } else { count(pod) }
+        }
+        return borrowers
     }
 
     /// Whether a limit in dollars on all pools allows no further machine, or cannot be counted because there is no pool.
@@ -50,13 +79,12 @@ struct Handovers {
     }
 
     /// Whether kube-scheduler could bind the pod to this node although Berth would not.
-    private func mayBypassRule(_ pod: PodState, on node: NodeState, isHeld: Bool) -> Bool {
+    private func mayBypassRule(_ pod: PodState, on node: NodeState, isForbidden: Bool) -> Bool {
         guard pod.constraints.selectsBySpec(node), pod.constraints.untoleratedTaint(of: node) == nil,
             FreeCapacity(on: node, beside: []).fits(pod)
         else { return false }
         let sharesCard = node.devicePools.contains { $0.kind != .exclusive && pod.requests[$0.resource] > 0 }
-        let isGuaranteed = pod.usesDevices && !self.view.configuration.planner.queue.guarantees.isEmpty
-        if isHeld || sharesCard || isGuaranteed { return true }
+        if isForbidden || sharesCard { return true }
         let isAvoided = pod.avoids(node) || node.numa != nil
         return isAvoided && FreeCapacity(on: node, beside: self.view.pods(on: node.name)).fits(pod)
     }

@@ -1,3 +1,5 @@
+import CapacityPlanner
+import SchedulingCycle
 import SchedulingModel
 
 extension ControlLoop {
@@ -178,6 +180,9 @@ extension ControlLoop {
         let pools = self.monthlyLimit.pools
         guard self.templates.declared != pools else { return false }
         self.templates.declare(pools)
+        if !self.configuration.planner.queue.guarantees.isEmpty {
+            self.cluster.buyableDeviceCount = pools.buyableDeviceCount
+        }
         return true
     }
 

@@ -13,6 +13,8 @@ struct ObservedState: Sendable {
     private(set) var hasSynced = false
     /// Whether the watch of pods or nodes is failing, so that this state may be outdated.
     var isBlind: Bool = false
+    /// See `PlannerConfiguration.buyableDeviceCount`. Only counted if there are guarantees.
+    var buyableDeviceCount: Int = 0
     private(set) var terminations = PodTimeline()
 
     /// The node of each cloud machine, for the nodes whose machine ID is known.

@@ -1,7 +1,8 @@
 import SchedulingCycle
 import SchedulingModel
 
-/// The pending pods that could reserve nodes, but for which nodes are being bought. Plans reserve no nodes for them.
+/// The pending pods that could reserve nodes or evict borrowers, but for which nodes are being bought. Plans do neither for
+/// them. A pod whose node is late may take back its guarantee after all.
 ///
 /// A pod's own reservation can decide whether it is given a new node. So that it does not reserve and release nodes in
 /// turns, a pod that lost a new node keeps waiting for `graceMillis` while any node is on its way. If none is, it may
@@ -9,6 +10,8 @@ import SchedulingModel
 struct NewNodeWaits: Sendable {
     /// When an analysis last found a new node for each pod.
     private var pods: [PodKey: Instant] = [:]
+    /// For the pods of owners with guarantees: when the first node that was bought for each is late.
+    private var lateTimes: [PodKey: Instant] = [:]
     /// When the pods last stopped waiting because no node was on its way.
     private var lastGraceEnd: Instant = .min
     /// When the first pod stops waiting although no event may come.
@@ -23,16 +26,28 @@ struct NewNodeWaits: Sendable {
     mutating func note(_ decision: CapacityDecision, resuming: Set<PodGroupKey>, _ view: ClusterView) -> Set<PodKey> {
         let now: Instant = view.now
         let rules: QueueRules = QueueRules(view.configuration.planner, atSeconds: view.wallSeconds)
+        let policy: QueuePolicy = view.configuration.planner.queue
         let served: Set<PodKey> = Set(decision.newNodes.keys).union(decision.startingNodes.keys)
         let mayEnd: Bool = served.isEmpty && now >= self.lastGraceEnd + Self.graceMillis
         if mayEnd, !self.pods.isEmpty { self.lastGraceEnd = now }
         var pods: [PodKey: Instant] = mayEnd ? [:] : self.pods.filter { now < $0.value + Self.graceMillis }
         for pod in served { pods[pod] = now }
+        var lateTimes: [PodKey: Instant] = self.lateTimes.filter {
+            view.pods[$0.key].map { $0.state.node == nil } ?? false
+        }
+        for pod in view.stayingPods(policy.guarantees.isEmpty ? [] : served)
+        where pod.usesDevices && lateTimes[pod.key] == nil && policy.guarantees[policy.owner(of: pod)] != nil {
+            lateTimes[pod.key] = now + view.configuration.joinMillis
+        }
+        self.lateTimes = lateTimes
         pods = pods.filter { key, _ in
             guard let pod = view.pods[key]?.state, pod.node == nil else { return false }
+            if let late = lateTimes[key] { return now < late }
             return rules.mayReserve(pod) || view.gangs.gang(of: pod).map(resuming.contains) == true
         }
-        self.deadline = served.isEmpty ? pods.values.min().map { $0 + Self.graceMillis } : nil
+        self.deadline =
+            served.isEmpty
+            ? pods.values.min().map { $0 + Self.graceMillis } : Array(lateTimes.values).earliest(after: now)
         return Set(pods.keys).symmetricDifference(exchange(&self.pods, with: pods).keys)
     }
 }

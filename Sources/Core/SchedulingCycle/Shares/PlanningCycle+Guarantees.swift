@@ -107,7 +107,9 @@ extension PlanningCycle {
             for pod in unit.pods { jobPodCounts[self.snapshot.pods[pod].controller, default: 0] += 1 }
         }
         guard !obstacles.isEmpty else { return }
-        let total = 1000 * max(self.state.deviceCounts().all, self.configuration.buyableDeviceCount)
+        let buyable = self.configuration.buyableDeviceCount
+        let fixed = buyable == 0 ? 0 : self.state.cardCount { $0.labels[NodePool.label] == nil }
+        let total = 1000 * max(self.state.cardCount(), fixed + buyable)
         var (shares, refusals) = (self.countingFirmPods(in: before), RefusedWorkloads())
         before.offer(units.filter { obstacles[$0.subject] != nil }) { unit in
             let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
