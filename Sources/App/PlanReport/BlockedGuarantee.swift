@@ -7,6 +7,7 @@ struct BlockedGuarantee: Sendable {
         case higherPriority
         case doNotDisrupt
         case endsWork
+        case deadline
         case budget
     }
 
@@ -24,6 +25,7 @@ struct BlockedGuarantee: Sendable {
             case .higherPriority: "it has a higher priority"
             case .doNotDisrupt: "it is marked not to be disrupted"
             case .endsWork: "a stop would end it"
+            case .deadline: "its job could miss its activeDeadlineSeconds"
             case .budget: "a PodDisruptionBudget covers it"
             }
         let text: String =
@@ -38,7 +40,8 @@ struct BlockedGuarantee: Sendable {
         let end: String = "ask \(self.borrower.owner) to end that work"
         return switch self.cause {
         case .notPreemptible, .higherPriority: end
-        case .doNotDisrupt, .endsWork: "\(end), or to annotate its pods with \(StopCost.consentKey): \"true\""
+        case .doNotDisrupt, .endsWork, .deadline:
+            "\(end), or to annotate its pods with \(StopCost.consentKey): \"true\""
         case .budget: "\(end), or to take its pods out of their PodDisruptionBudget"
         }
     }

@@ -74,7 +74,7 @@ struct BlockedGuaranteeSearch {
         if pod.isProtected { return .notPreemptible }
         if spentBudgets.contains(where: { $0.covers(pod) }) { return .budget }
         if pod.yieldsToGuarantees { return nil }
-        return pod.refusesDisruption ? .doNotDisrupt : .endsWork
+        return pod.refusesDisruption ? .doNotDisrupt : pod.stopCost.kind == .ends ? .endsWork : .deadline
     }
 
     /// Names the owner and cause that have the most pods in the way. Ties go by the order of the nodes.

@@ -123,6 +123,12 @@ package struct Placer: Sendable {
             self.directory[unbound: key] ?? self.state.snapshot.podIndex(of: key).map { self.state.snapshot.pods[$0] }
         self.directory.replace(key, old, by: new)
         self.gain.note(from: old, to: new)
+        // Whether a Job may borrow can depend on the guaranteed work in the backlog.
+        if old == nil, !self.configuration.queue.guarantees.isEmpty, let new,
+            new.isBriefJob || new.jobRetries?.lossCount ?? 0 > 0
+        {
+            self.keeper.wantCandidates()
+        }
         if let old, let new { self.gain.noteStart(from: old, to: new, in: self.state) }
         if let old { self.count(old, sign: -1) }
         if let new { self.count(new, sign: 1) }

@@ -140,6 +140,7 @@ struct RegionSearch {
                 excess?.spend(pods, of: gangs.contains(unit.group) ? unit.group : nil) != false
             else { return false }
             ledger.spend(pods)
+            if excess != nil { ledger.keepRetriesForCrash(of: pods) }
             return true
         }
     }

@@ -33,19 +33,19 @@ struct OwnerShares: Sendable {
         guard self.policy.order == .fair else { return }
         self.add(
             sign * pod.cardThousandths, to: self.policy.owner(of: pod),
-            isFirm: !self.policy.guarantees.isEmpty && !pod.yieldsToGuarantees)
+            isFirm: !self.policy.guarantees.isEmpty && !pod.yieldsToGuarantees && !pod.isBriefJob)
         self.small.count(pod, sign: sign)
         if !self.policy.guarantees.isEmpty, pod.yieldsAfterJobs {
             self.servingThousandthsByOwner.add(sign * pod.cardThousandths, to: self.policy.owner(of: pod))
         }
-        if !self.policy.guarantees.isEmpty, pod.evictionsLeftInJob != nil {
+        if !self.policy.guarantees.isEmpty, pod.lacksRetries(amongPodCount: .max / 2) {
             self.podCountByJob.add(sign, to: pod.controller)
         }
     }
 
     /// Notes that Berth cannot take back the devices of a counted pod, although the pod itself would allow that.
     mutating func countAsFirm(_ pod: PodState) {
-        guard pod.yieldsToGuarantees, !pod.isTerminating else { return }
+        guard pod.yieldsToGuarantees, !pod.isBriefJob, !pod.isTerminating else { return }
         self.firmThousandthsByOwner.add(pod.cardThousandths, to: self.policy.owner(of: pod))
         if pod.yieldsAfterJobs {
             self.servingThousandthsByOwner.add(-pod.cardThousandths, to: self.policy.owner(of: pod))
@@ -131,16 +131,6 @@ struct OwnerShares: Sendable {
     func offer(_ units: [DemandUnit], starts: (DemandUnit) -> Bool) {
         let lines = Dictionary(grouping: units, by: \.ticket.owner).values
         self.takeTurns(lines.map { $0.sorted { $0.ticket.precedes($1.ticket) } }, ticket: \.ticket, starts: starts)
-    }
-}
-
-extension PodState {
-    /// Whether the pod is a replica that Berth stops only if its owner's services and firm work exceed the guarantee.
-    var yieldsAfterJobs: Bool { self.stopCost.kind == .serves && !self.stopCost.hasConsent && self.yieldsToGuarantees }
-
-    /// How many pods of its Job may be evicted before the Job fails. Nil: any number.
-    var evictionsLeftInJob: Int? {
-        self.jobRetries.flatMap { $0.index == nil ? $0.evictionsLeft : $0.evictionsLeftInJob }
     }
 }
 

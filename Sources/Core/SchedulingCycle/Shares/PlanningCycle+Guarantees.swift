@@ -11,11 +11,14 @@ struct GuaranteeRecord {
     var reclaimSeconds: [DemandUnit.Subject: Int64] = [:]
     /// Workloads for which the borrowers are too few.
     var hopeless: Set<WorkloadKey> = []
+    /// The owners whose work has waited within their guarantees for longer than a take-back takes, and has no victims.
+    var owedOwners: Set<String> = []
     /// The running pods of `countingFirmPods`. Nil until first needed.
     var firmPods: [Int]?
+    var surgeThousandths: [Rollout: Int] = [:]
 }
 
-/// Gives owners their guarantees, and lends these only to work that can give them back.
+/// Gives owners their guarantees.
 extension PlanningCycle {
     /// Places the units that stay within their guarantees, or finds them victims.
     ///
@@ -38,9 +41,13 @@ extension PlanningCycle {
             let before = shares
             before.offer(stage.filter { !isResuming($0) }) { unit in
                 let (placedCount, holdCount) = (self.placedPods.count, self.holds.all.count)
-                guard shares.guarantees(self.leastThousandths(of: unit), to: unit.ticket.owner),
-                    self.serve(guaranteed: unit, first: unit.isNominated ? nil : unreserved, shares)
-                else { return false }
+                guard shares.guarantees(self.leastThousandths(of: unit), to: unit.ticket.owner) else { return false }
+                guard self.serve(guaranteed: unit, first: unit.isNominated ? nil : unreserved, shares) else {
+                    if self.rules.reclaimSeconds(of: unit.ticket) ?? .max <= self.rules.now {
+                        self.guarantees.owedOwners.insert(unit.ticket.owner)
+                    }
+                    return false
+                }
                 self.guarantees.served.insert(unit.subject)
                 for pod in self.placedPods.dropFirst(placedCount) {
                     shares.count(placed: self.snapshot.pods[pod], sign: 1)
@@ -93,97 +100,10 @@ extension PlanningCycle {
         return true
     }
 
-    private mutating func mayPreemptNow(_ unit: DemandUnit) -> Bool {
+    mutating func mayPreemptNow(_ unit: DemandUnit) -> Bool {
         self.configuration.preempts && unit.ticket.mayPreempt
             && self.preemption.lowestPriority.map { Int($0) < Int(unit.priority) } == true
     }
-
-    /// Keeps the units that Berth could not stop off the guarantees of others.
-    private mutating func refuseLoans(to units: [DemandUnit], _ before: OwnerShares) {
-        var jobPodCounts = before.podCountByJob
-        var obstacles: [DemandUnit.Subject: Protection] = [:]
-        for unit in units {
-            obstacles[unit.subject] = self.obstacleToRecall(of: unit, jobPodCounts)
-            for pod in unit.pods { jobPodCounts[self.snapshot.pods[pod].controller, default: 0] += 1 }
-        }
-        guard !obstacles.isEmpty else { return }
-        let buyable = self.configuration.buyableDeviceCount
-        let fixed = buyable == 0 ? 0 : self.state.cardCount { $0.labels[NodePool.label] == nil }
-        let total = 1000 * max(self.state.cardCount(), fixed + buyable)
-        var (shares, refusals) = (self.countingFirmPods(in: before), RefusedWorkloads())
-        before.offer(units.filter { obstacles[$0.subject] != nil }) { unit in
-            let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
-            // A pod without a retry of its own also makes the rest of its Job firm, so all of the owner's jobs count.
-            let jobs =
-                obstacles[unit.subject] == .retries ? max(0, shares.held(by: owner) - shares.heldFirst(by: owner)) : 0
-            guard shares.spares(size + jobs, for: owner, of: total) else {
-                let most = shares.guarantee(of: owner) + shares.unguaranteed(of: total)
-                self.refuseLoan(to: unit, hasBudget: obstacles[unit.subject] == .budget, mostThousandths: most)
-                return false
-            }
-            // A workload that can get no room must not keep the others waiting.
-            guard
-                unit.isNominated || self.rules.goesFirst(unit.ticket) || self.mayPreemptNow(unit)
-                    || refusals.attempt(unit, in: &self.state, { PreemptionSearch.fits(unit.subject, on: &$0) })
-            else { return false }
-            shares.add(size, to: owner, isFirm: true)
-            return true
-        }
-    }
-
-    /// Also counts the pods as firm that a disruption budget covers, or whose Job lacks the retries for their eviction.
-    ///
-    /// - Complexity: One pass over the pods for each plan.
-    private mutating func countingFirmPods(in before: OwnerShares) -> OwnerShares {
-        guard !self.snapshot.budgets.isEmpty || !before.podCountByJob.isEmpty else { return before }
-        let pods = self.snapshot.pods
-        func isFirm(_ pod: PodState) -> Bool {
-            guard pod.usesDevices else { return false }
-            let lacksRetries =
-                pod.evictionsLeftInJob.map { $0 < before.podCountByJob[pod.controller, default: 0] } ?? false
-            return lacksRetries && !pod.stopCost.hasConsent || self.hasBudget(pod)
-        }
-        let running = self.guarantees.firmPods ?? pods.indices.filter { pods[$0].node != nil && isFirm(pods[$0]) }
-        self.guarantees.firmPods = running
-        let starting = self.placedPods + self.holds.all.filter(\.cause.isBeingCleared).flatMap(\.pods)
-        var shares = before
-        for pod in running + starting.filter({ isFirm(pods[$0]) }) { shares.countAsFirm(pods[pod]) }
-        return shares
-    }
-
-    /// - Parameter most: What its owner may hold for good.
-    private mutating func refuseLoan(to unit: DemandUnit, hasBudget: Bool, mostThousandths most: Int) {
-        let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
-        self.guarantees.refused[unit.subject] = size > most ? .exceedsShare : .awaitsOwnShare
-        let wait =
-            size > most
-            ? "it needs \((size + 999) / 1000) GPU\(size > 1000 ? "s" : ""), "
-                + "and can never fit in the \(most / 1000) that \(owner) may use"
-            : "it waits for the share of \(owner)"
-        let remedy =
-            hasBudget
-            ? "take its pods out of their PodDisruptionBudget"
-            : "annotate its pods with \(StopCost.consentKey): \"true\""
-        let detail =
-            "Berth may not stop this work, so it borrows no other team's guarantee; \(wait); to borrow, \(remedy)"
-        self.explainer.note(
-            unit.pods, Diagnosis.Explanation(reason: .aboveGuarantee, evidence: Evidence(detail: detail)))
-    }
-
-    /// Why Berth could not take a borrowed guarantee back from the unit; nil if it could.
-    ///
-    /// - Parameter jobPodCounts: The other pods of each Job, which share its retries.
-    private func obstacleToRecall(of unit: DemandUnit, _ jobPodCounts: [ControllerKey: Int]) -> Protection? {
-        let pods = unit.pods.map { self.snapshot.pods[$0] }
-        if pods.contains(where: self.hasBudget) { return .budget }
-        guard pods.allSatisfy(\.yieldsToGuarantees) else { return .endsWork }
-        let lacksRetries = pods.contains { pod in
-            !pod.stopCost.hasConsent && pod.evictionsLeftInJob ?? .max <= jobPodCounts[pod.controller, default: 0]
-        }
-        return lacksRetries ? .retries : nil
-    }
-
-    private func hasBudget(_ pod: PodState) -> Bool { self.snapshot.budgets.contains { $0.covers(pod) } }
 
     /// An elastic gang is due its minimum, and borrows for the rest if it may.
     private func leastThousandths(of unit: DemandUnit) -> Int {

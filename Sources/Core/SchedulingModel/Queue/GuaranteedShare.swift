@@ -15,6 +15,7 @@ extension PodState {
     /// Whether Berth may stop the pod for another owner's guarantee. Other pods borrow no guarantee.
     package var yieldsToGuarantees: Bool {
         !self.isDaemonOrStaticPod
-            && (self.stopCost.hasConsent || self.stopCost.kind != .ends && !self.refusesDisruption)
+            && (self.stopCost.hasConsent
+                || self.stopCost.kind != .ends && !self.refusesDisruption && !self.stopCost.hasJobDeadline)
     }
 }

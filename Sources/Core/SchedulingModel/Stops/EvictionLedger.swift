@@ -28,12 +28,18 @@ package struct EvictionLedger: Sendable {
                 self.minRunSeconds > 0 && pod.runningSinceSeconds.addingSaturated(self.minRunSeconds) > self.nowSeconds
             if let protection = cause.protection(of: pod, isYoung: isYoung) { return protection }
         }
-        if cause.respects.contains(.retries),
-            !self.jobLosses.endedJobs(byEvicting: pods.lazy.filter { cause.applying(to: $0) == cause }).isEmpty
-        {
-            return .retries
+        if cause.respects.contains(.retries) {
+            let counted = pods.filter { $0.jobRetries != nil && cause.applying(to: $0) == cause }
+            let later = cause.leavesRetries ? Self.lostInCrash(of: counted) : []
+            if !self.jobLosses.endedJobs(byEvicting: counted + later).isEmpty { return .retries }
         }
         return cause.respects.contains(.budget) && !self.budgetsAllow(pods) ? .budget : nil
+    }
+
+    /// The members of a gang fail together. Of a Job's other pods, one fails.
+    private static func lostInCrash(of pods: [PodState]) -> [PodState] {
+        var jobs: Set<ControllerKey> = []
+        return pods.filter { $0.group != nil || $0.jobRetries?.index != nil || jobs.insert($0.controller).inserted }
     }
 
     /// Whether nothing but a budget keeps these pods from being evicted together.
@@ -49,6 +55,11 @@ package struct EvictionLedger: Sendable {
                 self.budgets[budget].disruptionsAllowed -= 1
             }
         }
+    }
+
+    /// Makes evictions that are checked one by one leave as many retries as if they were checked together.
+    package mutating func keepRetriesForCrash(of pods: [PodState]) {
+        for pod in pods where pod.group != nil || pod.jobRetries?.index != nil { self.jobLosses.add(pod) }
     }
 
     // MARK: Budgets

@@ -12,7 +12,7 @@ package enum Protection: CaseIterable, Sendable {
     case endsWork
     /// See `StopCost.hasLocalData`.
     case localData
-    /// The pod would repeat its work, and its job's `activeDeadlineSeconds` go on counting.
+    /// The pod would repeat its work or wait for capacity, and its job's `activeDeadlineSeconds` go on counting.
     case deadline
     /// The evictions together would fail a Job.
     case retries
@@ -52,7 +52,8 @@ package enum EvictionCause: CaseIterable, Sendable {
         case .retiredNode: [.doNotDisrupt, .notPreemptible, .noSuccessor, .endsWork, .retries, .budget]
         case .preemption: [.notPreemptible, .minimumRun, .budget]
         case .lateBorrower: [.doNotDisrupt, .notPreemptible, .noSuccessor, .endsWork, .retries, .budget]
-        case .guarantee: [.doNotDisrupt, .notPreemptible, .minimumRun, .noSuccessor, .endsWork, .retries, .budget]
+        case .guarantee:
+            [.doNotDisrupt, .notPreemptible, .minimumRun, .noSuccessor, .endsWork, .deadline, .retries, .budget]
         case .move: Protection.allCases
         case .restart: [.noSuccessor, .endsWork, .retries, .budget]
         case .lostPin: [.noSuccessor, .retries]
@@ -60,6 +61,9 @@ package enum EvictionCause: CaseIterable, Sendable {
         case .advice: [.doNotDisrupt, .notPreemptible, .minimumRun, .retries, .budget]
         }
     }
+
+    /// Whether a Job must still have the retries for one crash afterwards.
+    var leavesRetries: Bool { self == .move || self == .guarantee }
 
     func applying(to pod: PodState) -> EvictionCause {
         self == .guarantee && pod.stopCost.hasConsent ? .preemption : self
@@ -79,6 +83,7 @@ package enum EvictionCause: CaseIterable, Sendable {
             case .endsWork:
                 pod.stopCost.ownCause.kind == .ends && (pod.node != nil || pod.stopCost.ownCause != .session)
             case .localData: pod.stopCost.hasLocalData
+            case .deadline where self == .guarantee: pod.stopCost.hasJobDeadline
             case .deadline: pod.stopCost.kind == .repeats && pod.runTime.stopSeconds != nil
             case .retries, .budget, .impliedBudget: false
             }

@@ -78,6 +78,9 @@ package struct StopCost: Hashable, Sendable {
     /// Whether the pod of a job has an `emptyDir` on disk, and does not say that it is safe to evict.
     package var hasLocalData: Bool = false
 
+    /// Whether the pod's job has `activeDeadlineSeconds`, which go on counting while a successor waits.
+    package var hasJobDeadline: Bool = false
+
     /// Whether the pod may be stopped for another owner's guarantee, whatever that costs.
     package var hasConsent: Bool = false
 

@@ -1,0 +1,142 @@
+import PlacementSolver
+import SchedulingModel
+
+/// Lends guarantees only to work that can give them back.
+extension PlanningCycle {
+    /// Keeps the units that Berth could not stop off the guarantees of others.
+    mutating func refuseLoans(to units: [DemandUnit], _ before: OwnerShares) {
+        var jobPodCounts = before.podCountByJob
+        var obstacles: [DemandUnit.Subject: Protection] = [:]
+        // Loans that cannot be recalled must not keep another owner from its guarantee.
+        let owed: Set<String> = self.guarantees.owedOwners
+        let brief: Set<DemandUnit.Subject> = Set(
+            units.filter { $0.pods.allSatisfy { self.snapshot.pods[$0].isBriefJob } }.map(\.subject))
+        for unit in units where !(brief.contains(unit.subject) && owed.isSubset(of: [unit.ticket.owner])) {
+            obstacles[unit.subject] = self.obstacleToRecall(of: unit, jobPodCounts)
+            for pod in unit.pods { jobPodCounts[self.snapshot.pods[pod].controller, default: 0] += 1 }
+        }
+        guard !obstacles.isEmpty else { return }
+        let buyable = self.configuration.buyableDeviceCount
+        let fixed = buyable == 0 ? 0 : self.state.cardCount { $0.labels[NodePool.label] == nil }
+        let total = 1000 * max(self.state.cardCount(), fixed + buyable)
+        var (shares, refusals) = (self.countingFirmPods(in: before), RefusedWorkloads())
+        before.offer(units.filter { obstacles[$0.subject] != nil }) { unit in
+            let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
+            var needed: Int = size - self.surgeThousandths(of: unit)
+            if brief.contains(unit.subject) {
+                needed += shares.held(by: owner) - shares.heldFirst(by: owner)
+            } else if self.snapshot.pods[unit.pods[0]].replica != nil {
+                // Replicas that Berth can stop become the borrowers.
+                needed -= shares.servingThousandthsByOwner[owner, default: 0]
+            } else {
+                needed += self.siblingThousandths(of: unit, podCounts: jobPodCounts, placed: before.podCountByJob)
+            }
+            guard
+                shares.spares(needed, for: owner, of: total)
+                    || owed.isEmpty && self.isFormerBorrower(unit, jobPodCounts)
+            else {
+                let most: Int = shares.guarantee(of: owner) + shares.unguaranteed(of: total)
+                self.refuseLoan(to: unit, hasBudget: obstacles[unit.subject] == .budget, mostThousandths: most)
+                return false
+            }
+            // A workload that can get no room must not keep the others waiting.
+            guard
+                unit.isNominated || self.rules.goesFirst(unit.ticket) || self.mayPreemptNow(unit)
+                    || refusals.attempt(unit, in: &self.state, { PreemptionSearch.fits(unit.subject, on: &$0) })
+            else { return false }
+            shares.add(size, to: owner, isFirm: true)
+            return true
+        }
+    }
+
+    /// Also counts the pods as firm that a disruption budget covers, or whose Job lacks the retries for their eviction.
+    ///
+    /// - Complexity: One pass over the pods for each plan.
+    mutating func countingFirmPods(in before: OwnerShares) -> OwnerShares {
+        guard !self.snapshot.budgets.isEmpty || !before.podCountByJob.isEmpty else { return before }
+        let pods = self.snapshot.pods
+        func isFirm(_ pod: PodState) -> Bool {
+            guard pod.usesDevices else { return false }
+            return pod.lacksRetries(amongPodCount: before.podCountByJob[pod.controller, default: 0])
+                || self.hasBudget(pod)
+        }
+        let running = self.guarantees.firmPods ?? pods.indices.filter { pods[$0].node != nil && isFirm(pods[$0]) }
+        self.guarantees.firmPods = running
+        let starting = self.placedPods + self.holds.all.filter(\.cause.isBeingCleared).flatMap(\.pods)
+        var shares = before
+        for pod in running + starting.filter({ isFirm(pods[$0]) }) { shares.countAsFirm(pods[pod]) }
+        return shares
+    }
+
+    /// - Parameter most: What its owner may hold for good.
+    private mutating func refuseLoan(to unit: DemandUnit, hasBudget: Bool, mostThousandths most: Int) {
+        let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
+        self.guarantees.refused[unit.subject] = size > most ? .exceedsShare : .awaitsOwnShare
+        let wait =
+            size > most
+            ? "it needs \((size + 999) / 1000) GPU\(size > 1000 ? "s" : ""), "
+                + "and can never fit in the \(most / 1000) that \(owner) may use"
+            : "it waits for the share of \(owner)"
+        let remedy =
+            hasBudget
+            ? "take its pods out of their PodDisruptionBudget"
+            : "annotate its pods with \(StopCost.consentKey): \"true\""
+        let detail =
+            "Berth may not stop this work, so it borrows no other team's guarantee; \(wait); to borrow, \(remedy)"
+        self.explainer.note(
+            unit.pods, Diagnosis.Explanation(reason: .aboveGuarantee, evidence: Evidence(detail: detail)))
+    }
+
+    /// Why Berth could not take a borrowed guarantee back from the unit; nil if it could.
+    ///
+    /// - Parameter jobPodCounts: The other pods of each Job, which share its retries.
+    func obstacleToRecall(of unit: DemandUnit, _ jobPodCounts: [ControllerKey: Int]) -> Protection? {
+        let pods = unit.pods.map { self.snapshot.pods[$0] }
+        if pods.contains(where: self.hasBudget) { return .budget }
+        guard pods.allSatisfy(\.yieldsToGuarantees) else { return .endsWork }
+        let lacksRetries: Bool = Dictionary(grouping: pods, by: \.controller).contains { job, own in
+            own.contains { $0.lacksRetries(amongPodCount: own.count + jobPodCounts[job, default: 0]) }
+        }
+        return lacksRetries ? .retries : nil
+    }
+
+    /// What the stoppable pods of the unit's Job hold. A pod for which the retries are too few makes them firm too.
+    private func siblingThousandths(
+        of unit: DemandUnit, podCounts: [ControllerKey: Int], placed: [ControllerKey: Int]
+    ) -> Int {
+        guard let pod = unit.singlePod.map({ self.snapshot.pods[$0] }), pod.yieldsToGuarantees, !self.hasBudget(pod),
+            !pod.lacksRetries(amongPodCount: placed[pod.controller, default: 1])
+        else { return 0 }
+        let counts: Range<Int> = 1..<podCounts[pod.controller, default: 1]
+        return counts.prefix { !pod.lacksRetries(amongPodCount: $0) }.count * pod.cardThousandths
+    }
+
+    /// Whether the unit could borrow before it lost retries. It may borrow for its last tries, or it might never start.
+    private func isFormerBorrower(_ unit: DemandUnit, _ jobPodCounts: [ControllerKey: Int]) -> Bool {
+        let pods = unit.pods.map { self.snapshot.pods[$0] }
+        return pods.allSatisfy { pod in
+            pod.jobRetries?.lossCount ?? 0 > 0 && !pod.refusesDisruption && !pod.stopCost.hasJobDeadline
+                && !self.hasBudget(pod)
+                && !pod.lacksRetries(amongPodCount: jobPodCounts[pod.controller, default: 0], countsLost: true)
+        }
+    }
+
+    /// What the old pods of the unit's rollout give back once its surge pods are ready.
+    ///
+    /// - Complexity: One pass over the pods for each rollout in a plan.
+    private mutating func surgeThousandths(of unit: DemandUnit) -> Int {
+        let new: PodState = self.snapshot.pods[unit.pods[0]]
+        guard let rollout = new.rollout else { return 0 }
+        if let known = self.guarantees.surgeThousandths[rollout] { return known }
+        let old: [PodState] = self.snapshot.pods.filter {
+            $0.node != nil && !$0.isTerminating && $0.key.namespace == new.key.namespace
+                && rollout.oldPods.matches($0.labels)
+        }
+        let sizes: [Int] = old.map(\.cardThousandths).sorted()
+        let surge: Int = sizes.suffix(max(0, min(old.count, rollout.maxSurge)) * unit.pods.count).reduce(0, +)
+        self.guarantees.surgeThousandths[rollout] = surge
+        return surge
+    }
+
+    private func hasBudget(_ pod: PodState) -> Bool { self.snapshot.budgets.contains { $0.covers(pod) } }
+}
