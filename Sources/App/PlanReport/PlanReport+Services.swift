@@ -58,7 +58,7 @@ extension PlanReport {
     /// Adds the warnings about services. Needs `newNodes`.
     ///
     /// - Parameter saving: See `OnlyReplicaSaving.perHour`.
-    package mutating func reviewServices(saving: (NodeState) -> Int64) {
+    package mutating func reviewServices(hasPools: Bool, saving: (NodeState) -> Int64) {
         let (services, codes) = (self.services, Self.serviceWarnings)
         var loneMachines: [PodKey: Int] = [:]
         for (index, purchase) in (self.purchases?.plan.purchases ?? []).enumerated() where purchase.nodeCount == 1 {
@@ -87,7 +87,14 @@ extension PlanReport {
             "Berth does not move the only replica of \($0); if it may be down while it restarts, annotate the pod with "
                 + "cluster-autoscaler.kubernetes.io/safe-to-evict: \"true\""
         }
-        self.warnings += [node, market, only].compactMap(\.self)
+        // Only the replicas on bought nodes are moved by default.
+        let probe = self.warning("ServiceWithoutProbe", of: hasPools ? services : []) { service in
+            service.replicaCount > 1 && service.pods.allSatisfy { $0.replica?.lacksProbe == true }
+                ? "\(service.replicaCount) replicas" : nil
+        } message: {
+            "no probe shows when a replica of \($0) has loaded, so a move allows each ten minutes; add a readinessProbe"
+        }
+        self.warnings += [node, market, only, probe].compactMap(\.self)
     }
 
     /// - Parameter detail: Nil for a service that the warning does not concern.

@@ -34,6 +34,7 @@ extension StopCost {
         case .safeToEvict: "\(pod) has \(Self.safeToEvictLine)"
         case .lostWorkHours: "capacity.lostWorkHours is set in berth.yaml"
         case .noCheckpoints: "\(pod) gets a successor, but has no valid berth.dev/checkpoint-every"
+        case .mayTrain: "its StatefulSet has no readiness or startup probe, so it may be a training job"
         case .session: "\(pod) is a notebook or the head of a Ray cluster, and what runs in it is lost"
         case .unknownOwner(let kind): "Berth does not know whether its \(kind.prefix(80)) replaces \(pod)"
         case .noController: "\(pod) has no controller"
@@ -49,6 +50,7 @@ extension StopCost {
         return switch self.cause {
         case .unstated, .replica, .checkpoints, .safeToEvict, .lostWorkHours: nil
         case .noCheckpoints: "if the program resumes from checkpoints, \(annotate) \(Self.checkpointLine)"
+        case .mayTrain: "give a service a readinessProbe; if a job resumes, \(annotate) \(Self.checkpointLine)"
         case .session: "if that does no harm, \(annotate) \(Self.safeToEvictLine)"
         case .unknownOwner: "if it does and the program resumes, \(annotate) \(Self.checkpointLine)"
         case .noController: "run it as a Job with retries"

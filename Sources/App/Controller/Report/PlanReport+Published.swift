@@ -52,7 +52,7 @@ extension PlanReport {
         self.reviewSpot(
             saving: SpotRule(pools: settings.pools, interruptions: settings.interruptions).savingWithCheckpoints)
         var saving = OnlyReplicaSaving(in: published.snapshot, pools: settings.pools, anchors: published.anchors)
-        self.reviewServices { saving.perHour(leaving: $0) }
+        self.reviewServices(hasPools: !settings.pools.isEmpty) { saving.perHour(leaving: $0) }
         self.extendNewNodesToGangs()
     }
 

@@ -3,11 +3,13 @@ import KubernetesAPI
 /// Removes the parts of an object that may hold secrets. No decision reads them.
 enum Redaction {
     private static let removedFields: Set<String> = [
-        "command", "args", "entrypoint", "envFrom", "envs", "lifecycle", "livenessProbe", "readinessProbe",
-        "startupProbe", "imagePullSecrets", "userData", "rayStartParams", "runtimeEnvYAML", "serveConfigV2",
+        "command", "args", "entrypoint", "envFrom", "envs", "lifecycle", "livenessProbe",
+        "imagePullSecrets", "userData", "rayStartParams", "runtimeEnvYAML", "serveConfigV2",
         "volumeAttributes", "mountOptions", "flexVolume", "gitRepo", "storageUri", "uri", "gcsFaultToleranceOptions",
         "managedFields",
     ]
+    /// Decisions read only whether these exist.
+    private static let emptiedFields: Set<String> = ["readinessProbe", "startupProbe"]
     /// Maps whose keys users choose, and which decisions read.
     private static let labelFields: Set<String> = [
         "labels", "matchLabels", "nodeSelector", "nodeLabels", "selector", "attributes",
@@ -39,6 +41,7 @@ enum Redaction {
         return .object(
             members.filter { !Self.removedFields.contains($0.key) }.map { member in
                 if Self.labelFields.contains(member.key) { return member }
+                if Self.emptiedFields.contains(member.key) { return .init(member.key, [:]) }
                 if member.key == "env" { return .init(member.key, .array(member.value.elements.filter(Self.isRank))) }
                 guard member.key == "annotations" else { return .init(member.key, Self.redacted(member.value)) }
                 return .init(member.key, .object(member.value.members.filter { Self.isRead(annotation: $0.key) }))

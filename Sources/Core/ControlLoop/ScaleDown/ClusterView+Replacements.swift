@@ -72,7 +72,8 @@ extension ClusterView {
         let minRunMillis = self.configuration.planner.queue.minRunSeconds.multipliedSaturated(by: 1000)
         return max(
             oldest + self.configuration.consolidateMillis, youngest + max(minRunMillis, self.poolDelayMillis(of: node)),
-            self.restEnd(of: pods.compactMap { self.pods[$0.key] }))
+            self.restEnd(of: pods.compactMap { self.pods[$0.key] }),
+            self.replicas(among: pods).replicas.map(self.loadEnd).max() ?? .min)
     }
 
     /// How many more nodes the pools' disruption budgets allow to be replaced. Pools without a budget are left out.

@@ -5,6 +5,8 @@ import SchedulingModel
 struct ImpliedBudget {
     var replicaCount: Int = 0
     var readyCount: Int = 0
+    /// The replicas without a probe that are Ready, but too young to count in `readyCount`.
+    var loadingCount: Int = 0
 
     func isLastOfSeveral(_ replica: Replica) -> Bool { self.replicaCount > 1 && replica.isReady && self.readyCount < 2 }
 
@@ -35,6 +37,7 @@ extension ClusterView {
             }
             replicas[index].pods.append(pod)
             if !replica.isReady { replicas[index].replica.isReady = false }
+            if !replica.lacksProbe { replicas[index].replica.lacksProbe = false }
             if !replica.isSafeToEvict { replicas[index].replica.isSafeToEvict = false }
         }
         return (replicas, others)
@@ -61,9 +64,17 @@ extension ClusterView {
         let all = self.replicas(
             among: self.cluster.pods(of: service).map(\.state).filter { !($0.isTerminating && overlaps) }
         ).replicas
+        let ready = all.filter { $0.replica.isReady && $0.pods.allSatisfy(serves) && isWhole($0.pods) }
+        let loadingCount = ready.count { self.loadEnd(of: $0) > self.now }
         return ImpliedBudget(
             replicaCount: max(all.count, self.turns.replicaCount(of: service)),
-            readyCount: all.count { $0.replica.isReady && $0.pods.allSatisfy(serves) && isWhole($0.pods) })
+            readyCount: ready.count - loadingCount, loadingCount: loadingCount)
+    }
+
+    /// From when the replica's Ready condition can be trusted.
+    func loadEnd(of replica: ReplicaPods) -> Instant {
+        guard replica.replica.lacksProbe, let start = replica.pods.map(\.runningSinceSeconds).max() else { return .min }
+        return self.configuration.instant(at: WallTime(seconds: min(start, self.wallSeconds) + Replica.loadSeconds))
     }
 
     /// Whether the budgets allow a move to begin. The pods of jobs go together; each replica only needs a turn of its own.
@@ -78,9 +89,9 @@ extension ClusterView {
                 let budget =
                     budgets[replica.service] ?? self.impliedBudget(of: replica.service, staying: own, going: going)
                 budgets[replica.service] = budget
-                // A PodDisruptionBudget does not know that the cloud is about to reclaim the other replicas.
+                // A PodDisruptionBudget does not know that the cloud is about to reclaim the other replicas, or that one still loads.
                 return pods.contains(where: ledger.hasBudget)
-                    ? !budget.isLastOfSeveral(replica) : budget.allows(replica)
+                    ? !budget.isLastOfSeveral(replica) && budget.loadingCount == 0 : budget.allows(replica)
             }
     }
 

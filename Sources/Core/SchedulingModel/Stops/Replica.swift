@@ -7,6 +7,11 @@ package struct Replica: Hashable, Sendable {
     package var isReady: Bool
     /// Whether the pod may be moved although it is the only replica.
     package var isSafeToEvict: Bool
+    /// Whether the pod has GPUs and no probe, so that it is Ready before its model has loaded.
+    package var lacksProbe: Bool = false
+
+    /// How long a replica without a probe is assumed to load.
+    package static let loadSeconds: Int64 = 600
 
     package init(service: ServiceKey, isReady: Bool, isSafeToEvict: Bool = false) {
         (self.service, self.isReady, self.isSafeToEvict) = (service, isReady, isSafeToEvict)

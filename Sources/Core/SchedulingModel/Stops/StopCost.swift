@@ -24,6 +24,8 @@ package struct StopCost: Hashable, Sendable {
         case lostWorkHours
         /// The owner replaces the pod, and nothing says that the program resumes.
         case noCheckpoints
+        /// A StatefulSet with GPUs, no probe and no known owner. It may be a training job.
+        case mayTrain
         /// A notebook or the head of a Ray cluster: the pod is replaced, but not what ran in it.
         case session
         indirect case unknownOwner(kind: String)
@@ -37,7 +39,7 @@ package struct StopCost: Hashable, Sendable {
             switch self {
             case .replica: .serves
             case .unstated, .checkpoints, .safeToEvict, .lostWorkHours: .resumes
-            case .noCheckpoints: .repeats
+            case .noCheckpoints, .mayTrain: .repeats
             case .session, .unknownOwner, .noController, .noRetries, .ownerFails: .ends
             }
         }
@@ -46,7 +48,7 @@ package struct StopCost: Hashable, Sendable {
         package var hasNoSuccessor: Bool {
             switch self {
             case .noController, .noRetries, .ownerFails: true
-            case .unstated, .replica, .checkpoints, .safeToEvict, .lostWorkHours, .noCheckpoints, .session,
+            case .unstated, .replica, .checkpoints, .safeToEvict, .lostWorkHours, .noCheckpoints, .mayTrain, .session,
                 .unknownOwner:
                 false
             }

@@ -11,6 +11,8 @@ public struct Container: Hashable, Sendable, ObjectReadable {
     public var restartPolicy: String?
     /// Whether one of its `restartPolicyRules` has the action `RestartAllContainers`.
     public var restartsAllContainers = false
+    /// Whether it has a readiness or startup probe.
+    package var hasProbe = false
 
     /// Environment variables with a process's rank in its job. More specific ones come first.
     public static let rankVariables = [
@@ -35,6 +37,7 @@ public struct Container: Hashable, Sendable, ObjectReadable {
             fields.report(key, expected: "this field inside resources")
         }
         self.ports = fields.objects("ports", as: ContainerPort.self)
+        self.hasProbe = fields.has("readinessProbe") || fields.has("startupProbe")
         self.environment = [:]
         self.restartPolicy = fields.string("restartPolicy")
         self.restartsAllContainers = fields.objects("restartPolicyRules").contains {

@@ -95,6 +95,7 @@ extension KeptMembers {
     private static let containers = Self.only([
         "name": .everything, "resources": .everything, "restartPolicy": .everything,
         "restartPolicyRules": .everything, "image": .everything,
+        "readinessProbe": .whole(), "startupProbe": .whole(),
         // The decoder refuses these two outside of `resources`.
         "limits": .everything, "requests": .everything,
         "ports": .whole("containerPort", "hostPort", "hostIP", "protocol"),
