@@ -1,4 +1,4 @@
-package import SchedulingModel
+import SchedulingModel
 
 /// Why a pod does not preempt although pods of a lower priority hold the devices.
 extension ReasonText {
@@ -34,17 +34,5 @@ extension ReasonText {
             return "; \(name) on \(node.name) has a lower priority, but is marked as not preemptible"
         }
         return ""
-    }
-}
-
-extension PodState {
-    /// Whether the pod may run on the node, and the node has enough devices for it, free or in use.
-    package func couldUseDevices(of node: NodeState) -> Bool {
-        let constraints = self.constraints
-        return constraints.selects(node) && constraints.untoleratedTaint(of: node) == nil && !self.avoids(node)
-            && (self.claimsDevices
-                || self.deviceRequests.allSatisfy {
-                    node.pool(for: $0.resource) != nil && self.requests[$0.resource] <= node.allocatable[$0.resource]
-                })
     }
 }

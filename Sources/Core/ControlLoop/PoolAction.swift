@@ -49,6 +49,8 @@ public struct CheckpointMark: Hashable, Sendable {
     package var isForReplacement = false
     /// Set if the node stays, and Berth evicts the pod for this reason.
     package var eviction: EvictionReason?
+    /// Set if the pod's service loses its last ready replica: the pod for which a guarantee is taken back.
+    package var stopsServiceFor: PodTarget?
 
     public init(node: NodeName, byMillis: Int64?, comesBack: Bool = false) {
         self.node = node

@@ -156,7 +156,9 @@ struct PoolActionPerformer: Sendable {
             reason: mark.eviction == nil ? "NodeInterrupted" : "EvictionPlanned",
             note: mark.sentence + "; checkpoint by \(time)",
             isWarning: true, action: "Interrupting")
-        try? await event.create(with: self.client, at: self.timestamp(), by: self.instance)
+        for event in mark.stopsServiceFor.map({ ClusterEvent.warnings(ofLast: target, for: $0, at: time) }) ?? [event] {
+            try? await event.create(with: self.client, at: self.timestamp(), by: self.instance)
+        }
         try await self.client.patch(
             .pod(target.key.namespace, target.key.name), .merge,
             [

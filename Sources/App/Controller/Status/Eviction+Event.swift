@@ -26,6 +26,21 @@ extension ClusterEvent {
             isWarning: false, action: "Scheduling")
     }
 
+    /// Tells both teams that a take-back will evict the last ready replica of a service at this time.
+    static func warnings(ofLast replica: PodTarget, for holder: PodTarget, at time: String) -> [ClusterEvent] {
+        let stop =
+            "the service loses its last ready replica at \(time), because namespace \(holder.key.namespace) needs its "
+            + "guaranteed GPUs back; to keep the service, raise the guarantee of its namespace"
+        let wait =
+            "namespace \(replica.key.namespace) runs the last ready replica of a service on borrowed GPUs; "
+            + "Berth has warned it, and takes the GPUs back at \(time)"
+        return [(replica, "ServiceWillStop", stop), (holder, "WaitsForService", wait)].map { pod, reason, note in
+            ClusterEvent(
+                apiVersion: "v1", kind: "Pod", namespace: pod.key.namespace, name: pod.key.name, uid: pod.uid,
+                reason: reason, note: note, isWarning: true, action: "Evicting")
+        }
+    }
+
     /// The warning for a pod that Berth has placed on a spot node although a stop ends its work.
     init(endingOnSpot target: PodTarget, _ cost: StopCost, _ node: NodeName) {
         self.init(

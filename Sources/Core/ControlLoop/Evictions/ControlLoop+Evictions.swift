@@ -17,6 +17,9 @@ extension ControlLoop {
             self.take(self.evictions.advanceTurns(wanted: wanted, self.view))
             if self.turns.nextLook == nil { self.outbox.requestCycle() }
         }
+        for (number, pods) in self.evictions.warned where !self.grounds.hasWaitingHolder(pods) {
+            self.take(self.evictions.advance(number, isWanted: false, self.view))
+        }
         for (number, pods) in self.evictions.due(now) {
             let isWanted: Bool = self.grounds.stillWants(pods)
             self.take(self.evictions.advance(number, isWanted: isWanted, self.view))
@@ -47,10 +50,13 @@ extension ControlLoop {
         for step in steps {
             switch step {
             case .assume(let pod, let reason): self.decisions.assumeEviction(of: pod.state.key, because: reason)
-            case .notify(let pod, let reason, let time):
+            case .notify(let pod, let reason, let time, let stopsService):
                 guard let node = pod.state.node else { continue }
                 var mark = CheckpointMark(node: node, byMillis: self.configuration.wallTime(at: time).millis)
                 mark.eviction = reason
+                if stopsService, case .aboveGuarantee(let holder) = reason {
+                    mark.stopsServiceFor = self.pods[holder]?.target
+                }
                 self.checkpointMarks.tell(pod.target, mark)
             case .call(let pod, let reason):
                 self.noteEviction(of: pod.state, reason)

@@ -16,6 +16,18 @@ struct EvictionGrounds {
         return Dictionary(grouping: eviction, by: \.value).allSatisfy { self.stillWants($0, for: $1.map(\.key)) }
     }
 
+    /// Whether the pod for which a guarantee is taken back still has no node, and no higher priority waits for the same
+    /// victims. Unlike `stillWants`, this makes no pass over the pods.
+    func hasWaitingHolder(_ eviction: Eviction) -> Bool {
+        guard case .aboveGuarantee(let key)? = eviction.values.first, let holder = self.view.pods[key],
+            self.view.place(of: holder) == nil
+        else { return false }
+        let nodes = Set(eviction.keys.compactMap { self.view.pods[$0]?.state.node })
+        return !self.holds.nominations.nodes.contains { key, node in
+            nodes.contains(node) && self.view.pods[key]?.state.priority ?? .min > holder.state.priority
+        }
+    }
+
     /// Whether a pod is moved to a node that is closed, is gone, or has an interruption notice.
     private func hasLostDestination(_ eviction: Eviction) -> Bool {
         eviction.keys.compactMap { self.view.pods[$0]?.state }.contains { pod in

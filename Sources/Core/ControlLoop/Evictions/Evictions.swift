@@ -6,7 +6,8 @@ import SchedulingModel
 /// 2. Replicas that are moved wait for their turn.
 /// 3. Several pods are tried as dry runs. One refusal ends the eviction of all. So does the refusal for a
 ///    member of their gang that is being evicted for another reason, because that member would be left behind.
-/// 4. A job that is moved gets a checkpoint notice. The dry runs are repeated after it.
+/// 4. A job that is moved gets a checkpoint notice, and a service that a take-back would stop gets an hour's warning.
+///    The dry runs are repeated after it.
 /// 5. The protections are checked once more, and all calls are made at once.
 /// 6. If a call fails after other members have gone, it is repeated, so that no half of a gang is left.
 ///
@@ -16,7 +17,7 @@ struct Evictions: Sendable {
     enum Step {
         /// Lets plans count the pod as leaving.
         case assume(ObservedPod, EvictionReason)
-        case notify(ObservedPod, EvictionReason, by: Instant)
+        case notify(ObservedPod, EvictionReason, by: Instant, stopsService: Bool)
         case call(ObservedPod, EvictionReason)
         /// Reports that a proposed eviction does not begin.
         case decline(EvictionReason)
@@ -43,6 +44,7 @@ struct Evictions: Sendable {
         var dryRuns: [PodKey: RetryState] = [:]
         var needsNotice: Bool
         var noticeEnd: Instant?
+        var hasWarnedService: Bool = false
     }
 
     /// The members of one gang whose calls have been made, and have not succeeded yet.
@@ -55,6 +57,8 @@ struct Evictions: Sendable {
 
     /// The time for a checkpoint. It is what a spot interruption leaves.
     static let noticeMillis: Int64 = 90_000
+    /// The time for a team to find other GPUs, before a take-back evicts the last ready replica of its service.
+    private static let serviceWarningMillis: Int64 = 3_600_000
 
     private var prepared: [Int: Prepared] = [:]
     private var called: [Int: Called] = [:]
@@ -115,7 +119,8 @@ struct Evictions: Sendable {
             && Self.noticeMillis(for: view.stayingPods(eviction.keys)) > 0
         let tried = view.extend(eviction, byGangMembersIn: leaving)
         let dryRuns = tried.count > 1 || needsNotice ? Self.dryRuns(of: tried, view) : [:]
-        guard needsNotice || !dryRuns.isEmpty else { return self.call(eviction, view) }
+        guard needsNotice || !dryRuns.isEmpty || !view.lastReplicas(takenBackBy: eviction, besides: leaving).isEmpty
+        else { return self.call(eviction, view) }
         self.prepared[self.number(eviction)] = Prepared(pods: eviction, dryRuns: dryRuns, needsNotice: needsNotice)
         return Self.steps(eviction, view, Step.assume)
     }
@@ -127,15 +132,26 @@ struct Evictions: Sendable {
         }
     }
 
+    /// The evictions whose services have been warned, oldest first. Each is dropped as soon as it is no longer wanted.
+    var warned: [(number: Int, pods: Eviction)] {
+        self.prepared.filter(\.value.hasWarnedService).sorted { $0.key < $1.key }.map { ($0, $1.pods) }
+    }
+
     /// - Parameter isWanted: Whether the reasons still hold.
     mutating func advance(_ number: Int, isWanted: Bool, _ view: ClusterView) -> [Step] {
         guard var eviction = self.prepared[number] else { return [] }
         guard isWanted, !view.isBlind, Self.isStillAllowed(eviction.pods, view) else { return self.drop(number) }
-        if eviction.needsNotice {
-            let end = view.now + Self.noticeMillis
+        let last =
+            eviction.hasWarnedService
+            ? [] : view.lastReplicas(takenBackBy: eviction.pods, besides: view.decisions.evictions)
+        if eviction.needsNotice || !last.isEmpty {
+            let end = view.now + (last.isEmpty ? Self.noticeMillis : Self.serviceWarningMillis)
+            eviction.hasWarnedService = !last.isEmpty
             (eviction.needsNotice, eviction.noticeEnd) = (false, end)
             self.prepared[number] = eviction
-            return Self.steps(eviction.pods, view) { .notify($0, $1, by: end) }
+            return Self.steps(eviction.pods, view) {
+                .notify($0, $1, by: end, stopsService: last.contains($0.state.key))
+            }
         }
         if eviction.noticeEnd.take() != nil {
             let tried = view.extend(eviction.pods, byGangMembersIn: view.decisions.evictions)

@@ -95,6 +95,26 @@ extension ClusterView {
             }
     }
 
+    /// The ready replicas without consent whose services have no ready replica left after this take-back.
+    ///
+    /// - Parameter leaving: All evictions in progress, with this one.
+    func lastReplicas(takenBackBy eviction: Eviction, besides leaving: Eviction) -> Set<PodKey> {
+        let taken = eviction.compactMap { key, reason -> PodState? in
+            // A higher priority could preempt the replica at once.
+            guard case .aboveGuarantee(let holder) = reason, let pod = self.pods[key]?.state,
+                pod.replica?.isReady == true,
+                !pod.stopCost.hasConsent, self.pods[holder]?.state.priority ?? .min <= pod.priority
+            else { return nil }
+            return pod
+        }
+        var last: Set<PodKey> = []
+        for case (let service?, let pods) in Dictionary(grouping: taken, by: \.replica?.service)
+        where self.impliedBudget(of: service, going: Set(leaving.keys)).readyCount == 0 {
+            last.formUnion(pods.map(\.key))
+        }
+        return last
+    }
+
     /// Whether a replica on the node waits for its turn, or has had it and is not gone yet.
     func movesReplicas(off node: NodeName) -> Bool {
         self.cluster.pods(on: node).contains { $0.replica != nil && self.decisions.evictions[$0.state.key] != nil }

@@ -202,6 +202,7 @@ extension PlanningCycle {
             self.preemption.candidates
             ?? VictimUnits(
                 in: self.snapshot, leaving: self.state.terminatingPods() + self.state.podsWithoutNode(), self.rules)
+        if self.preemption.candidates == nil { candidates.idleDevices = IdleDevices(self.state) }
         if self.preemption.seenPlacedCount != self.placedPods.count {
             self.preemption.seenPlacedCount = self.placedPods.count
             let groups = Set(self.placedPods.map { self.state.groups.topGroupByPod[$0] }.filter { $0 >= 0 })

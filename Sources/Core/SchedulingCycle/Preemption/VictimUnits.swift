@@ -20,8 +20,10 @@ final class VictimUnits {
     private let losses: JobLosses
     private let rules: QueueRules
 
-    /// Leaves out the costs that `VictimBounds` cannot keep up to date: those of last replicas and of rare checkpoints.
+    /// Leaves out the costs that `VictimBounds` cannot keep up to date: those of replicas and of rare checkpoints.
     var isLowerBound = false
+    /// What is left for the successors of replicas.
+    var idleDevices = IdleDevices()
     /// The pods with devices on which each service depends: the ready ones, or all running ones if none is ready.
     private lazy var servingPods: [ServiceKey?: [Int]] = {
         let pods = self.snapshot.pods
@@ -97,6 +99,8 @@ final class VictimUnits {
     func remove(groups: Set<Int>, pods: Set<Int>) {
         self.goneGroups.formUnion(groups)
         self.gonePods.formUnion(pods)
+        let replicas = self.replicas(among: self.snapshot.inKeyOrder(Array(pods)))
+        for pod in replicas { _ = self.idleDevices.take(for: pod) }
     }
 
     /// The unit that the pod is in; nil if it is no possible victim.
@@ -210,7 +214,16 @@ final class VictimUnits {
         if self.leavesServiceDark(evicting: pods) {
             cost.repeatedDeviceSeconds = max(cost.repeatedDeviceSeconds, Self.nearlyEnding)
         }
+        // A replica whose successor must wait costs more than a job that resumes, and less than repeated work.
+        var idle = self.idleDevices
+        if !self.isLowerBound, !self.replicas(among: pods).allSatisfy({ idle.take(for: $0) }) {
+            cost.repeatedDeviceSeconds = max(cost.repeatedDeviceSeconds, 1)
+        }
         return cost
+    }
+
+    private func replicas(among pods: [Int]) -> [PodState] {
+        pods.lazy.map { self.snapshot.pods[$0] }.filter { $0.replica != nil && $0.usesDevices }
     }
 
     private func leavesServiceDark(evicting pods: [Int]) -> Bool {
