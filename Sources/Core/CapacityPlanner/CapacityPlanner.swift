@@ -35,7 +35,7 @@ public struct CapacityPlanner: Sendable {
     /// Gangs come first, by priority, then by key. Offerings are chosen in this order: those that meet the deadline
     /// terms; for gangs, those in zones where members already run; those of pools with higher priority; the cheapest.
     /// Ties go to the order of the pools. If a limit on spending holds work back, all work of one priority comes before
-    /// any of a lower one.
+    /// any of a lower one, and the successors of lost replicas come first within theirs.
     ///
     /// - Parameters:
     ///   - blocked: Offerings that are in back-off.
@@ -57,9 +57,13 @@ public struct CapacityPlanner: Sendable {
         guard purchases.unserved.contains(where: { $0.reason == .spendLimitReached }) else { return purchases }
         let gangs = Dictionary(grouping: demand.gangs, by: \.priority)
         let singles = Dictionary(grouping: demand.singles) { snapshot.pods[$0].priority }
-        let waves = Set(gangs.keys).union(singles.keys).sorted(by: >).map {
-            Wave(gangs: gangs[$0] ?? [], singles: singles[$0] ?? [])
-        }
+        let waves = Set(gangs.keys).union(singles.keys).sorted(by: >).flatMap { priority in
+            let isLost = Dictionary(grouping: singles[priority] ?? []) { snapshot.pods[$0].replica?.loss != nil }
+            return [
+                Wave(gangs: [], singles: isLost[true] ?? []),
+                Wave(gangs: gangs[priority] ?? [], singles: isLost[false] ?? []),
+            ]
+        }.filter { !$0.pods.isEmpty }
         return waves.count == 1 ? purchases : try self.plan(waves, of: demand, snapshot, plan, start, atSeconds: now)
     }
 

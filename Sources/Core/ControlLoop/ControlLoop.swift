@@ -34,6 +34,7 @@ public struct ControlLoop: Sendable {
     var spreadWaits = SpreadWaits()
     var preemptions = Preemptions()
     var evictions = Evictions()
+    var lostReplicas = LostReplicas()
     var predecessors = Predecessors()
     var spotAvoidance: SpotAvoidance
     var holds = Holds()

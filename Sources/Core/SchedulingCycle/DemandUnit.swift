@@ -21,13 +21,14 @@ struct DemandUnit {
     var isNominated: Bool { self.order.isNominated }
     private let order: Order
 
-    /// The order of packing. Highest priority first. Within a priority: gangs that have partly started, then nominated pods, then larger
-    /// before smaller units (best-fit decreasing), then older ones, then by name.
+    /// The order of packing. Highest priority first. Within a priority: gangs that have partly started, the successors of lost
+    /// replicas, nominated pods, then larger before smaller units (best-fit decreasing), then older ones, then by name.
     private struct Order {
         var priority = Int.min
         /// Whether the gang runs with fewer members than its minimum. Such a gang comes first, so that no other pod
         /// takes the capacity that it needs.
         var isBegun = false
+        var replacesReplica = false
         var isNominated = false
         var unitThousandths = 0
         var podThousandths = 0
@@ -60,6 +61,7 @@ struct DemandUnit {
         func precedes(_ other: Order) -> Bool {
             if self.priority != other.priority { return self.priority > other.priority }
             if self.isBegun != other.isBegun { return self.isBegun }
+            if self.replacesReplica != other.replacesReplica { return self.replacesReplica }
             if self.isNominated != other.isNominated { return self.isNominated }
             if self.unitThousandths != other.unitThousandths { return self.unitThousandths > other.unitThousandths }
             if self.podThousandths != other.podThousandths { return self.podThousandths > other.podThousandths }
@@ -83,7 +85,7 @@ struct DemandUnit {
         let all = state.snapshot.pods
         self.ticket = QueueTicket(pods.lazy.map { all[$0] }, hasLostMembers: hasLostMembers, rules.policy)
         var order = Order(key: all[pods[0]].key)
-        order.isBegun = isBegun
+        (order.isBegun, order.replacesReplica) = (isBegun, self.ticket.loss != nil)
         var dependsOnOthers = false
         for pod in pods {
             let size = sizes.size(of: pod, in: &state)

@@ -117,7 +117,12 @@ extension ControlLoop {
             self.holds.noteRequeue(of: (gang.map(self.stayingMembers) ?? [pod]).map(\.state), in: gang, self.now)
         }
         if !pod.isLateMember { self.lateMembers.noteChange(in: pod.state.group) }
-        if !pod.state.isTerminating { self.noteStop(of: pod) }
+        if !pod.state.isTerminating {
+            self.noteStop(of: pod)
+        } else if pod.replica?.service.name.hasPrefix("StatefulSet/") == true {
+            // Only now is its successor created.
+            self.lostReplicas.noteStop(of: pod, self.view)
+        }
         self.cluster.remove(key)
         if let node = self.cluster.outdateNUMAReport(after: pod.state) { self.kept.noteChange(of: node) }
         self.health.podRemoved(pod.state, from: self.cluster, self.now)
@@ -139,6 +144,7 @@ extension ControlLoop {
         self.extenderBookings.noteStop(of: pod.state, self.gangs)
         if pod.followsMove, self.view.losesNode(pod.state) { self.moves.noteInterruption(of: pod.state) }
         self.predecessors.noteStop(of: pod, self.view)
+        if pod.replica != nil { self.lostReplicas.noteStop(of: pod, self.view) }
     }
 
     mutating func noteChange(of group: PodGroupKey) {

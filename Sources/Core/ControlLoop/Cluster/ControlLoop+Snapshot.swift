@@ -49,6 +49,8 @@ extension ControlLoop {
         facts.pods.formUnion(facts.bookings.byPod.keys)
         facts.delayedPods = self.spreadWaits.review(view)
         facts.pods.formUnion(facts.delayedPods)
+        facts.lostReplicas = self.lostReplicas.review(view)
+        facts.pods.formUnion(facts.lostReplicas.keys)
         self.holds.review(view)
         (facts.standIns, facts.restartedGangs) = (self.holds.standIns(view), self.holds.restartedGangs)
         facts.pods.formUnion(facts.restartedGangs.keys.flatMap(view.stayingMembers).map(\.state.key))

@@ -71,6 +71,7 @@ struct DecidedFacts {
     /// See `Holds`.
     var standIns: [PodKey: PodState] = [:]
     var restartedGangs: [PodGroupKey: Int64] = [:]
+    var lostReplicas: [PodKey: Replica.Loss] = [:]
     var probation = Probation()
     /// See `RefusalMemory.pausedControllers`.
     var pausedControllers: Set<ControllerKey> = []

@@ -69,6 +69,7 @@ struct PlannedCluster {
         {
             (state.queueStanding, state.creationSeconds) = (.resumes, min(since, state.creationSeconds))
         }
+        if state.node == nil, let loss = self.decided.lostReplicas[state.key] { state.replica?.loss = loss }
         if state.node == nil, self.spotAvoidance.pods.contains(state.key) { state.constraints.avoidsSpot = true }
         self.decided.probation.restrict(&state, in: self.view.groups)
         state.markRefused(ifAmong: self.decided.pausedControllers)

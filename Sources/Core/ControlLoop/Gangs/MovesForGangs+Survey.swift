@@ -22,16 +22,20 @@ extension MovesForGangs {
         let spread = plan.spreadGangs.filter { self.isWorthGathering($0, in: plan, view) }
         let gangs: [(key: PodGroupKey, waiting: QueueEntry?)] =
             spread.map { ($0, nil) } + self.waitingGangs(plan, bought, view)
-        guard !gangs.isEmpty, moves == .enabled || snapshot.pods.contains(where: { Self.resumes($0, view) }) else {
-            return nil
-        }
+        let hasOverdue = gangs.contains { Self.isOverdue($0.waiting, view) }
+        guard !gangs.isEmpty,
+            moves == .enabled
+                || snapshot.pods.contains(where: { Self.resumes($0, view) || hasOverdue && $0.replica != nil })
+        else { return nil }
         var search = MoveSearch(
             compiled, after: plan, avoidingSpot: view.podsLeavingSpot(among: snapshot.pods), view.configuration.planner,
             atSeconds: view.wallSeconds)
         let (ledger, budgets) = (view.ledger(), view.nodeBudgets)
         for (gang, waiting) in gangs where !Self.isOutranked(gang, in: plan, view) {
             let found = search.move(for: gang) { pods in
-                let mayRestart = moves == .enabled && waiting != nil && pods.count == 1
+                // A lost replica may have taken a node that the gang had reserved.
+                let yields = pods.first?.replica != nil && Self.isOverdue(waiting, view)
+                let mayRestart = (moves == .enabled && waiting != nil || yields) && pods.count == 1
                 return pods.allSatisfy { (mayRestart || Self.resumes($0, view)) && self.isRested($0, view) }
                     && view.mayEvict(pods, for: .move, ledger) && view.nodesAllowMove(of: pods, budgets: budgets)
             }
@@ -89,6 +93,12 @@ extension MovesForGangs {
             gangs.append((gang, entry))
         }
         return gangs
+    }
+
+    private static func isOverdue(_ entry: QueueEntry?, _ view: ClusterView) -> Bool {
+        guard let since = entry?.waitingSinceSeconds, let limit = view.configuration.planner.queue.reserveAfterSeconds
+        else { return false }
+        return since.addingSaturated(limit) <= view.wallSeconds
     }
 
     /// Whether a workload of a higher priority waits, which would take the cleared nodes.

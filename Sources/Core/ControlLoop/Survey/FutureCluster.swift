@@ -163,6 +163,7 @@ struct FutureCluster {
             if !isMoving, let pod = view.pods[state.key], !view.interrupted.mustLeave(pod, view) { return nil }
             var pod = state
             pod.startAgain()
+            if pod.usesDevices, pod.group == nil { pod.replica?.loss = .oneOfSeveral }
             if leavingSpot.contains(pod.key) { pod.constraints.avoidsSpot = true }
             return pod
         }

@@ -25,6 +25,7 @@ struct WorkloadForm: Hashable, Sendable {
     private let deviceRequests: [DeviceRequest]
     private let mayPreempt: Bool
     private let standing: QueueStanding
+    private let loss: Replica.Loss?
     /// The number of binary digits of the longest stated run time; 0 if a pod states none. A short workload may borrow
     /// reserved nodes that a long one was refused. The analysis finds the few that this rounding hides.
     private let runTimeClass: Int
@@ -64,6 +65,7 @@ struct WorkloadForm: Hashable, Sendable {
         self.deviceRequests = areEqual ? first.deviceRequests : []
         self.mayPreempt = areEqual && first.mayPreempt
         self.standing = pods.first { $0.queueStanding != .waiting }?.queueStanding ?? .waiting
+        self.loss = first.replica?.loss
         self.suitsOpenLoan = first.suitsOpenLoan && first.preemptionCount == 0
         let longest = pods.reduce(0) { max($0, $1.runTime.statedSeconds ?? .max) }
         self.runTimeClass = longest == .max ? 0 : longest.bitWidth - longest.leadingZeroBitCount

@@ -8,7 +8,8 @@ extension PlanningCycle {
 
     /// Tries each unit of one priority once. Returns those that found no node.
     ///
-    /// 1. Gangs that have lost members are placed or reserve nodes. Pods with a nominated node follow.
+    /// 1. The successors of lost replicas take unreserved nodes. Gangs that have lost members, and services that have lost
+    ///    all replicas, take or reserve any nodes. Pods with a nominated node follow.
     /// 2. If one of the next has reserved nodes already, small pods take their share of the other nodes.
     /// 3. Workloads that have waited too long follow, oldest first. The first three that do not fit reserve nodes.
     ///    Those beyond their owners' fair shares let the work pass that other owners are owed.
@@ -21,7 +22,7 @@ extension PlanningCycle {
             if rests { resting.append(unit) }
             return !rests
         }
-        let order = self.order(of: active)
+        let order = self.order(of: self.placingLostReplicas(among: active))
         let incomplete = self.placeOverdue(order.resuming).refused
         var waiting = self.packed(order.promised[...])
         var others = self.placingSmall(order.owed + order.others, aheadOf: order.overdue + order.surplus)
@@ -41,6 +42,14 @@ extension PlanningCycle {
         self.explainReservedCapacity(to: waiting)
         self.reserveAgainstLowerPriorities(resting + waiting)
         return waiting
+    }
+
+    /// - Returns: The units that have no node yet.
+    private mutating func placingLostReplicas(among units: [DemandUnit]) -> [DemandUnit] {
+        guard units.contains(where: { $0.ticket.loss != nil }) else { return units }
+        let reserved = Set(units.filter { $0.ticket.loss == nil }.flatMap(self.reservedNodes))
+        let open = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
+        return units.filter { $0.ticket.loss == nil || !self.placeWhole($0, on: open) }
     }
 
     mutating func order(of units: some Sequence<DemandUnit>) -> QueueOrder {

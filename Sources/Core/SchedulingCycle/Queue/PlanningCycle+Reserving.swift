@@ -68,7 +68,7 @@ extension PlanningCycle {
 
     /// Whether the unit may reserve however many others have: it is urgent, or has a reservation already.
     private func isExemptFromLimit(_ unit: DemandUnit) -> Bool {
-        unit.isNominated || self.rules.cause(for: unit.ticket)?.isUrgent == true
+        unit.isNominated || unit.ticket.loss != nil || self.rules.cause(for: unit.ticket)?.isUrgent == true
             || self.keptReservation(of: unit) != nil
     }
 

@@ -2,11 +2,12 @@ import SchedulingModel
 
 /// The workloads of one priority, in the stages in which they get capacity. Placing and the reported queue both follow it.
 struct QueueOrder {
-    /// Gangs that have lost members or were restarted, oldest first.
+    /// Gangs that have lost members or were restarted, and services that have lost all replicas. Oldest first.
     private(set) var resuming: [DemandUnit] = []
     /// Workloads that run in part or have a nominated node, in the order of packing.
     private(set) var promised: [DemandUnit] = []
-    /// Gangs that run in part, gangs for which pods are moved, then workloads that have waited too long. Oldest first.
+    /// Gangs that run in part, gangs for which pods are moved, then workloads that have waited too long or replace
+    /// a replica. Oldest first.
     private(set) var overdue: [DemandUnit] = []
     /// Workloads that keep their owners within their fair shares, if `surplus` has any. They take turns.
     private(set) var owed: [DemandUnit] = []
@@ -20,7 +21,8 @@ struct QueueOrder {
     ///   - isForeign: Whether kube-scheduler places the unit.
     init(_ units: some Sequence<DemandUnit>, _ rules: QueueRules, isForeign: (DemandUnit) -> Bool) {
         for unit in units {
-            if rules.cause(for: unit.ticket) == .lostMember, !isForeign(unit) {
+            if unit.ticket.loss.map({ $0 == .last }) ?? (rules.cause(for: unit.ticket) == .lostMember), !isForeign(unit)
+            {
                 self.resuming.append(unit)
             } else if rules.goesFirst(unit.ticket), !isForeign(unit) {
                 self.overdue.append(unit)
@@ -45,7 +47,8 @@ struct QueueOrder {
         var (shares, first, surplus) = (before, [DemandUnit](), [DemandUnit]())
         for unit in self.overdue {
             let owner = unit.ticket.owner
-            if unit.isBegun || unit.ticket.standing == .awaitsMoves || shares.held(by: owner) < max(1, fair[owner] ?? 0)
+            if unit.isBegun || unit.ticket.standing == .awaitsMoves || unit.ticket.loss != nil
+                || shares.held(by: owner) < max(1, fair[owner] ?? 0)
             {
                 shares.add(unit.ticket.thousandths, to: owner)
                 first.append(unit)

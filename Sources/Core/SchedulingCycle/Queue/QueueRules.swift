@@ -44,7 +44,7 @@ package struct QueueRules: Sendable {
 
     /// Whether the workload goes ahead of the order of its priority.
     func goesFirst(_ ticket: QueueTicket) -> Bool {
-        self.isOverdue(ticket) || self.cause(for: ticket)?.isUrgent == true
+        ticket.loss != nil || self.isOverdue(ticket) || self.cause(for: ticket)?.isUrgent == true
     }
 
     /// Why the workload may reserve nodes if it does not fit. Nil if it may not.
@@ -53,7 +53,7 @@ package struct QueueRules: Sendable {
     func cause(for ticket: QueueTicket) -> Reservation.Cause? {
         guard self.reserves, ticket.thousandths > 0, ticket.standing != .awaitsNewNode else { return nil }
         if ticket.standing == .awaitsMoves { return .moves }
-        if ticket.standing == .resumes { return .lostMember }
+        if ticket.standing == .resumes || ticket.loss != nil { return .lostMember }
         if self.isOverdue(ticket) { return .longWait }
         return self.preempts && ticket.mayPreempt && self.policy.minRunSeconds == 0 ? nil : .priority
     }

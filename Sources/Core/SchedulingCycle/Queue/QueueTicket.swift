@@ -14,6 +14,8 @@ struct QueueTicket: Hashable, Sendable {
     private(set) var sinceSeconds = Int64.max
     private(set) var standing = QueueStanding.waiting
     private(set) var mayPreempt = true
+    /// Set if the workload replaces a lost replica.
+    private(set) var loss: Replica.Loss?
     /// Nil if the workload is not small, is a service, or if the order is not `fair`.
     private(set) var smallKind: SmallShares.Kind?
 
@@ -36,9 +38,10 @@ struct QueueTicket: Hashable, Sendable {
             if standing.precedence > self.standing.precedence { self.standing = standing }
             runSeconds = max(runSeconds, min(runTime.statedSeconds ?? .max, Self.longestRunSeconds))
             lacksRunTime = lacksRunTime || runTime.statedSeconds == nil
+            if runTime.isService { self.loss = pod.replica?.loss }
             hasService = hasService || runTime.isService
         }
-        guard isFair else { return }
+        guard isFair, self.loss == nil else { return }
         let isOpenEnded = self.thousandths > 1000 && lacksRunTime
         self.work = isOpenEnded ? .infinity : Double(self.thousandths) * Double(runSeconds)
         guard !hasService else { return }

@@ -14,7 +14,7 @@ package struct QueuePolicy: Hashable, Sendable {
     /// Which running work Berth moves for a gang, and whether it lends reserved nodes until they are needed.
     package enum Moves: Hashable, Sendable {
         case never
-        /// Only work with `berth.dev/checkpoint-every`.
+        /// Work with `berth.dev/checkpoint-every`, and replicas for an overdue gang.
         case withCheckpoints
         case enabled
     }

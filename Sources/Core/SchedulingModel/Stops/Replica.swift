@@ -3,12 +3,21 @@ package typealias ServiceKey = NamespacedName<Replica>
 
 /// A pod's part in a service. The members of a gang are one replica together.
 package struct Replica: Hashable, Sendable {
+    /// What a waiting pod replaces.
+    package enum Loss: Hashable, Sendable {
+        case oneOfSeveral
+        /// The service has no other replica on a node.
+        case last
+    }
+
     package var service: ServiceKey
     package var isReady: Bool
     /// Whether the pod may be moved although it is the only replica.
     package var isSafeToEvict: Bool
     /// Whether the pod has GPUs and no probe, so that it is Ready before its model has loaded.
     package var lacksProbe: Bool = false
+    /// Only the control loop sets this.
+    package var loss: Loss?
 
     /// How long a replica without a probe is assumed to load.
     package static let loadSeconds: Int64 = 600
