@@ -22,12 +22,6 @@ extension PlanReport {
             let machines = Set(self.pods.map { loneMachines[$0.key] })
             return machines.count == 1 && !machines.contains(nil) ? "one new node" : nil
         }
-
-        /// For example `Deployment ml/chat`.
-        var title: String {
-            let parts = self.key.name.split(separator: "/", maxSplits: 1)
-            return (parts.dropLast() + ["\(self.key.namespace)/\(parts.last ?? "")"]).joined(separator: " ")
-        }
     }
 
     /// A smaller saving would be shown as 0.00.
@@ -101,9 +95,17 @@ extension PlanReport {
     private func warning(
         _ code: String, of services: [Service], detail: (Service) -> String?, message: (String) -> String
     ) -> PlanWarning? {
-        let found = services.compactMap { service in detail(service).map { (title: service.title, detail: $0) } }
+        let found = services.compactMap { service in detail(service).map { (title: service.key.title, detail: $0) } }
         guard !found.isEmpty else { return nil }
         return PlanWarning(
             code: code, message: message(AmountText.list(found.map { "\($0) (\($1))" })), objects: found.map(\.title))
+    }
+}
+
+extension ServiceKey {
+    /// For example `Deployment ml/chat`.
+    var title: String {
+        let parts = self.name.split(separator: "/", maxSplits: 1)
+        return (parts.dropLast() + ["\(self.namespace)/\(parts.last ?? "")"]).joined(separator: " ")
     }
 }

@@ -56,8 +56,16 @@ package struct JobsRun {
             } else if hasSegments {
                 warnings += "warning: segments need --node-list, and are ignored\n"
             }
+            var jobs = try self.runnableJobs(of: list, on: cluster, &warnings)
+            let guaranteed = Set(settings.queue.guarantees.keys)
+            for index in jobs.indices where !guaranteed.contains(jobs[index].user) {
+                jobs[index].belongsToTeam = guaranteed.contains(jobs[index].team)
+            }
+            for name in guaranteed.subtracting(jobs.map(\.owner)).sorted() {
+                warnings += "warning: queue.guarantees names \(name), but no job has that team or user\n"
+            }
             var setup = JobReplay.Setup(
-                try self.runnableJobs(of: list, on: cluster, &warnings), on: cluster,
+                jobs, on: cluster,
                 configuration: ControlLoopConfiguration(replaying: settings))
             setup.declaresRunTimes = self.declaresRunTimes
             setup.assumesCheckpoints = settings.capacity.assumesCheckpoints

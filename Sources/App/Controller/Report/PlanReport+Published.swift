@@ -53,6 +53,8 @@ extension PlanReport {
             saving: SpotRule(pools: settings.pools, interruptions: settings.interruptions).savingWithCheckpoints)
         var saving = OnlyReplicaSaving(in: published.snapshot, pools: settings.pools, anchors: published.anchors)
         self.reviewServices(hasPools: !settings.pools.isEmpty) { saving.perHour(leaving: $0) }
+        self.warnings += PlanWarning.ofGuarantees(
+            settings.planner.queue, preempts: settings.planner.preempts, in: published.snapshot)
         self.extendNewNodesToGangs()
     }
 

@@ -1,9 +1,11 @@
+import BerthSettings
 import ClusterImport
 import ClusterReading
 package import CommandIO
 import KubernetesAPI
 import KubernetesClient
 import PrometheusClient
+import SchedulingModel
 
 /// Runs `berth check`: tests an installation and its cluster. It stores nothing in the cluster.
 package struct CheckRun {
@@ -66,7 +68,7 @@ package struct CheckRun {
                 return CheckResult(name: name, outcome: .failed([.init(notChecked: error)]))
             }
         }
-        return [
+        let results: [CheckResult] = [
             CheckResult(name: "controller", outcome: await installation.outcome(client)),
             await result("rights") { () throws(KubernetesError) in try await rights.outcome(client) },
             await result("leader") { () throws(KubernetesError) in
@@ -86,6 +88,11 @@ package struct CheckRun {
                 try await AutoscalerCheck(installation: installation).outcome(client)
             },
         ]
+        guard !installation.configuration.queue.guarantees.isEmpty else { return results }
+        let guarantees = await result("guarantees") { () throws(KubernetesError) in
+            try await GuaranteeCheck(configuration: installation.configuration).outcome(client)
+        }
+        return results + [guarantees]
     }
 }
 

@@ -3,6 +3,8 @@ package struct Job: Hashable, Sendable {
     package var name: String
     /// Empty if unknown.
     package var team: String
+    /// Whether the job runs in its team's namespace, and not in its user's.
+    package var belongsToTeam: Bool = false
     package var user: String
     package var submitSeconds: Int64
     package var durationSeconds: Int64
@@ -35,7 +37,7 @@ package struct Job: Hashable, Sendable {
     package var isLarge: Bool { self.gpus > Self.largeGangGPUs }
 
     /// The namespace of the job's pods.
-    package var owner: String { [self.user, self.team].first { !$0.isEmpty } ?? "default" }
+    package var owner: String { [self.belongsToTeam ? "" : self.user, self.team].first { !$0.isEmpty } ?? "default" }
 }
 
 /// The jobs of a file in the Standard Workload Format, or of tables with the columns that `JobColumns` knows.
