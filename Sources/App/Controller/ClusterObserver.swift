@@ -100,6 +100,11 @@ final class ClusterObserver {
         return events + claims.map(Event.claimChanged)
     }
 
+    /// Call it after `observe`, with the same changes.
+    func ownerChanges(_ changes: ClusterCache.Changes) -> OwnerChanges {
+        self.importer.ownerChanges(changes.objects, removed: changes.removed)
+    }
+
     /// Whether Kueue is configured to send requests to Berth.
     var answersRequests: Bool { self.requests.isConfigured }
 

@@ -310,6 +310,8 @@ public actor Controller {
         self.metrics.set(.findings, to: Double(self.observer.findingCount))
         self.findingLog.write(self.observer.recentFindings, to: self.journal, atMillis: self.nowMillis)
         self.noteKueue(changes)
+        let owners = self.observer.ownerChanges(changes)
+        self.loop.receive(lostPods: owners.lostPods, endedOwners: owners.endedOwners, atMillis: self.nowMillis)
         self.options.onSuspensions?(changes.suspensions)
         self.options.onChanges?(events)
         self.noteWork(watch, .imports)

@@ -12,6 +12,7 @@ package enum HoldMemoryObject {
             var json: JSONTree = ["namespace": .string(gang.namespace), "gang": .string(gang.name)]
             json["since"] = .integer(restart.waitingSinceSeconds)
             json["until"] = .integer(restart.endSeconds)
+            json["ownerUID"] = restart.owner.map(JSONTree.string)
             return json
         }
         return [
@@ -36,8 +37,9 @@ package enum HoldMemoryObject {
             guard let namespace = json["namespace"]?.string, let gang = json["gang"]?.string,
                 let since = json["since"]?.integer, since >= 0, let end = json["until"]?.integer
             else { continue }
-            memory.restarts[PodGroupKey(namespace: namespace, name: gang)] = HoldMemory.Restart(
-                waitingSinceSeconds: since, endSeconds: end)
+            var restart = HoldMemory.Restart(waitingSinceSeconds: since, endSeconds: end)
+            restart.owner = json["ownerUID"]?.string
+            memory.restarts[PodGroupKey(namespace: namespace, name: gang)] = restart
         }
         return memory
     }

@@ -15,11 +15,11 @@ struct Precautions: Sendable {
     /// - Parameter hasProbation: Whether any node is on probation.
     /// - Returns: The new spares.
     mutating func revise(
-        _ spares: Spares, _ nominations: Nominations, hasProbation: Bool, _ view: ClusterView
+        _ holds: Holds, hasProbation: Bool, _ view: ClusterView
     ) -> Spares {
         let nominated: [NodeName] = view.cluster.nominees.compactMap { view.pods[$0]?.state.nominatedNode }
-        let promised: Set<NodeName> = self.reservedNodes.union(nominated).union(nominations.nodes.values)
-        let revised: Spares = spares.revised(besides: promised, view)
+        let promised: Set<NodeName> = self.reservedNodes.union(nominated).union(holds.nominations.nodes.values)
+        let revised: Spares = holds.spares.revised(besides: promised, restarting: holds.crashed.restarting, view)
         self.probation = Probation(isActive: hasProbation, beside: revised, view)
         self.idleHolders = IdleHolders(view)
         return revised

@@ -26,6 +26,8 @@ package struct HoldMemory: Hashable, Sendable {
         package let waitingSinceSeconds: Int64
         /// The gang loses its age unless it has a pod that was created before this time.
         package var endSeconds: Int64
+        /// Set if the gang has crashed: the UID of the owner that starts it again.
+        package var owner: String?
 
         package init(waitingSinceSeconds: Int64, endSeconds: Int64) {
             self.waitingSinceSeconds = waitingSinceSeconds

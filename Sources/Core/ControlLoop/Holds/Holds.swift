@@ -17,6 +17,7 @@ struct Holds: Sendable {
 
     var nominations = Nominations()
     var spares = Spares()
+    private(set) var crashed = CrashedGangs()
     private var successors: [StandIn: [Successor]] = [:]
     /// The moves that were recalled since the last review.
     private var recalled: Set<StandIn> = []
@@ -44,10 +45,43 @@ struct Holds: Sendable {
     // MARK: Events
 
     /// Keeps the capacity of a member that has gone, in case its gang is now below its minimum.
-    mutating func noteLoss(of pod: ObservedPod, from gang: PodGroupKey, _ now: Instant) {
-        guard let node = pod.state.node, pod.isRecreated, pod.wasPlacedByUs, pod.state.usesDevices else { return }
-        self.successors[StandIn(for: .gang(gang), because: .lostMember), default: []].append(
-            Successor(pod: pod.state, node: node, end: now + Self.successorMillis))
+    ///
+    /// - Parameter created: When the successor can first be created.
+    mutating func noteLoss(of pod: ObservedPod, from gang: PodGroupKey, _ created: Instant) {
+        let standIn = StandIn(for: .gang(gang), because: .lostMember)
+        guard let node = pod.state.node, pod.isRecreated, pod.wasPlacedByUs, pod.state.usesDevices,
+            self.successors[standIn]?.contains(where: { $0.pod == pod.state }) != true
+        else { return }
+        self.successors[standIn, default: []].append(
+            Successor(pod: pod.state, node: node, end: created + Self.successorMillis))
+    }
+
+    /// Keeps the nodes, spares and age of a member's gang through its owner's back-off, unless Berth wants the gang gone.
+    ///
+    /// Call it while the view still has the member.
+    mutating func noteCrash(of pod: ObservedPod, owner: String, _ view: ClusterView) {
+        guard let gang = view.gangs.gang(of: pod.state), pod.state.node != nil, pod.wasPlacedByUs, pod.state.usesDevices
+        else { return }
+        let now = view.configuration.wallTime(at: view.now)
+        switch view.decisions.evictions[pod.state.key] {
+        case nil, .interrupted?: break
+        default: return self.crashed.endRestart(of: gang)
+        }
+        guard self.crashed.noteLoss(of: pod.state, from: gang, owner: owner, now) else { return }
+        let memberCount = view.gangs.groups(of: gang).reduce(1) { max($0, $1.minMember) }
+        let backOff = pod.state.jobRetries.map { $0.waitSeconds(afterLosing: $0.index == nil ? memberCount : 1) } ?? 0
+        self.noteLoss(of: pod, from: gang, view.now + Int64(backOff) * 1000)
+        self.noteRestart(of: gang, evicting: pod.state, now)
+        self.restarts[gang]?.owner = owner
+    }
+
+    /// Ends what `noteCrash` keeps for the gangs of these owners.
+    ///
+    /// - Returns: Whether there was such a gang.
+    mutating func noteEnd(ofOwners owners: Set<String>) -> Bool {
+        let gangs = self.crashed.forget(owners: owners)
+        for gang in gangs { self.restarts[gang] = nil }
+        return !gangs.isEmpty
     }
 
     /// Keeps the reservation of a waiting pod that Kueue deletes, and those of the other members of its gang.
@@ -144,6 +178,10 @@ struct Holds: Sendable {
         for (standIn, stored) in Dictionary(grouping: memory.successors, by: \.standIn)
         where self.successors[standIn] == nil {
             if standIn.cause == .moved { self.recalled.insert(standIn) }
+            if standIn.cause == .lostMember, let gang = standIn.workload.gang, let owner = memory.restarts[gang]?.owner
+            {
+                self.crashed.recall(gang, owner: owner, configuration.wallTime(at: now))
+            }
             self.successors[standIn] = stored.map {
                 Successor(
                     pod: $0.pod(configuration.planner.queue), node: $0.node,
@@ -193,8 +231,9 @@ struct Holds: Sendable {
             let isNeeded =
                 standIn.cause == .requeued
                 ? gang.map(view.stayingMembers)?.count ?? 0 < successors.count
-                : standIn.cause == .moved || gang.map(view.isBelowMinimum) == true
+                : standIn.cause == .moved || gang.map { self.awaitsMembers($0, view) } == true
             let left = isNeeded ? successors.filter { $0.end > view.now } : []
+            if left.isEmpty, standIn.cause == .lostMember, let gang { self.crashed.endRestart(of: gang) }
             self.successors[standIn] = left.isEmpty ? nil : left
         }
         for (gang, restart) in self.restarts {
@@ -218,6 +257,12 @@ struct Holds: Sendable {
         for (token, end) in self.launchEnds where view.launches[token]?.claim.expectsMachines != true {
             self.launchEnds[token] = end > view.now ? min(end, view.now + Self.launchMillis) : nil
         }
+    }
+
+    private func awaitsMembers(_ gang: PodGroupKey, _ view: ClusterView) -> Bool {
+        view.isBelowMinimum(gang)
+            || self.crashed.restarting.contains(gang)
+                && view.stayingMembers(of: gang).allSatisfy { view.place(of: $0) == nil }
     }
 
     /// Call it after `review`.

@@ -26,13 +26,28 @@ struct Spares: Hashable, Sendable {
 
     /// The spares for the cluster as it is now. Gangs of higher priority choose first.
     ///
-    /// - Parameter promised: Nodes that are reserved for waiting work. They get no new spares.
+    /// - Parameters:
+    ///   - promised: Nodes that are reserved for waiting work. They get no new spares.
+    ///   - restarting: Gangs that keep their spares while no member runs.
     /// - Complexity: O(groups), plus O(nodes + pods) for each running gang that asks for spares.
-    func revised(besides promised: Set<NodeName>, _ view: ClusterView) -> Spares {
-        guard view.groups.values.contains(where: { $0.spareNodes > 0 }) else { return Spares() }
+    func revised(besides promised: Set<NodeName>, restarting: Set<PodGroupKey>, _ view: ClusterView) -> Spares {
+        guard !self.standIns.isEmpty || view.groups.values.contains(where: { $0.spareNodes > 0 }) else {
+            return Spares()
+        }
         let requests = view.groups.values.filter { $0.spareNodes > 0 }.compactMap { Request($0, view) }
         let closed = view.closedNodes()
         var spares = Spares()
+        spares.standIns = self.standIns.filter { spare in
+            guard let gang = spare.standIn?.workload.gang, !requests.contains(where: { $0.gang.key == gang }) else {
+                return false
+            }
+            // An owner that restarts a gang deletes its pods first.
+            return restarting.contains(gang)
+                || view.groups[gang]?.spareNodes ?? 0 > 0
+                    && view.cluster.members(of: gang).contains {
+                        $0.state.isTerminating && !$0.wasEvicted && !view.isTerminationOverdue($0.state.key, view.now)
+                    }
+        }
         for request in requests.sorted(by: { ($1.example.priority, $0.gang.key) < ($0.example.priority, $1.gang.key) })
         where request.count > 0 {
             let present = Set(self.standIns.filter { $0.standIn == request.standIn }.compactMap(\.nominatedNode))

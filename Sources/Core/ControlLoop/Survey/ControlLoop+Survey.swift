@@ -6,7 +6,7 @@ extension ControlLoop {
     /// Call it before the snapshot for an analysis is taken.
     mutating func revisePrecautions() {
         self.holds.spares = self.precautions.revise(
-            self.holds.spares, self.holds.nominations, hasProbation: self.health.hasProbation, self.view)
+            self.holds, hasProbation: self.health.hasProbation, self.view)
     }
 
     /// - Parameter isNews: Whether the cluster may have changed since the last analysis that was published.
