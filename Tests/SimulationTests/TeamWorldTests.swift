@@ -25,4 +25,13 @@ struct TeamWorldTests {
         #expect(within == "ml/a is evicted within the guarantee of a")
         #expect(turns == [nil, nil, "a and b evict each other in turn"])
     }
+
+    @Test("the auditor finds a replica that is evicted in place of a borrowing job")
+    func replicaFirst() {
+        var (policy, reclaims) = (QueuePolicy.standard, Reclaims())
+        policy.guarantees = ["ml": 8]
+        let (replica, job) = (PodState.replica("chat", gpus: 4, on: "n1"), PodState.gpu("job", count: 8, on: "n2"))
+        let finding = reclaims.note(replica, for: job, among: [replica, job], policy)
+        #expect(finding == "replica ml/chat is evicted, although only the jobs of ml borrow")
+    }
 }

@@ -53,6 +53,9 @@ extension Auditor {
         case .aboveGuarantee:
             self.checkGang(of: pod, world)
             guard !pod.state.stopCost.hasConsent else { return }
+            if !self.reclaims.wasWarnedInTime(pod.uid, atMillis: world.now) {
+                self.checkService(of: pod, reason, world)
+            }
             self.checkMark(of: pod, reason, world)
             self.checkWork(of: pod, reason, world)
         case .preempted, .gangBroken: self.checkGang(of: pod, world)

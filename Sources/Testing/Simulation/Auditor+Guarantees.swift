@@ -5,16 +5,30 @@ import SchedulingModel
 /// The evictions for guarantees between each two owners.
 struct Reclaims {
     private var turns: [Set<String>: (lastVictim: String, count: Int)] = [:]
+    /// When each last replica was told of its eviction, by UID.
+    var warnedMillis: [String: Int64] = [:]
+
+    /// An hour, less the time that the calls for a warning may take.
+    func wasWarnedInTime(_ uid: String, atMillis now: Int64) -> Bool {
+        self.warnedMillis[uid] ?? now <= now - 3_400_000
+    }
 
     /// - Parameter holders: The pods that hold devices, with the victim.
     /// - Returns: What is wrong with this eviction.
     mutating func note(
-        _ victim: PodState, for claimant: PodState, among holders: [PodState], _ policy: QueuePolicy
+        _ victim: PodState, for claimant: PodState, among holders: [PodState], _ policy: QueuePolicy,
+        budgets: [DisruptionBudget] = []
     ) -> String? {
         let (loser, winner) = (policy.owner(of: victim), policy.owner(of: claimant))
         let held = holders.filter { policy.owner(of: $0) == loser }.reduce(0) { $0 + $1.cardThousandths }
         guard held > 1000 * policy.guarantees[loser, default: 0] else {
             return "\(victim.key) is evicted within the guarantee of \(loser)"
+        }
+        let first = holders.filter { policy.owner(of: $0) == loser && $0.fillsGuaranteeFirst(among: holders, budgets) }
+        if victim.replica != nil, !victim.stopCost.hasConsent,
+            first.cardThousandths <= 1000 * policy.guarantees[loser, default: 0]
+        {
+            return "replica \(victim.key) is evicted, although only the jobs of \(loser) borrow"
         }
         let last = self.turns[[loser, winner]] ?? (loser, 0)
         let count = last.count + (last.lastVictim == loser ? 0 : 1)
@@ -34,30 +48,45 @@ extension Auditor {
                     && ($0.state.node != nil || $0.pinnedNode != nil || replica.committed[$0.state.key] == $0.uid)
             }
             let fault = self.reclaims.note(
-                victim.state, for: claimant.state, among: holders.map(\.state), replica.loop.configuration.planner.queue
+                victim.state, for: claimant.state, among: holders.map(\.state),
+                replica.loop.configuration.planner.queue, budgets: replica.view.budgets
             )
             if let fault { self.report("\(fault), at \(now)") }
         }
     }
 
-    /// The pods that rightly wait beside free capacity: the leader says that they are above their guarantee, their
-    /// owner's services and firm work alone want more than that, and Berth could not stop them again.
-    func podsThatMayNotBorrow(in cluster: ObservedCluster, _ world: ChaosWorld) -> Set<PodKey> {
-        guard let loop = world.replicas.first(where: \.loop.isLeader)?.loop, let plan = loop.published?.plan else {
-            return []
-        }
-        let policy: QueuePolicy = loop.configuration.planner.queue
-        let told: Set<PodKey> = Set(plan.pending.filter { $0.reason == .aboveGuarantee }.map(\.pod))
-        let podsByOwner: [String: [PodState]] = Dictionary(grouping: cluster.pods.map(\.state)) { policy.owner(of: $0) }
-        let unstoppable: [PodState] = podsByOwner.flatMap { owner, pods -> [PodState] in
-            func isFirm(_ pod: PodState) -> Bool {
-                !pod.yieldsToGuarantees || cluster.budgets.contains { $0.covers(pod) }
+    /// The pods that rightly wait beside free capacity: Berth could not stop them again, and their workload does not fit
+    /// in their team's guarantee beside its running services and firm work.
+    func podsThatMayNotBorrow(in cluster: ObservedCluster) -> Set<PodKey> {
+        let teams = Dictionary(grouping: cluster.pods.map(\.state)) { $0.labels[SimulatedWorkload.teamLabel] }
+        var refused: Set<PodKey> = []
+        for case (let team?, let pods) in teams {
+            for pod in pods where pod.node == nil && pod.isFirm(among: pods, cluster.budgets) {
+                let wanted: [PodState] = pods.filter {
+                    $0.controller == pod.controller
+                        || $0.node != nil && $0.fillsGuaranteeFirst(among: pods, cluster.budgets)
+                }
+                if wanted.cardThousandths > 1000 * ChaosWorld.guarantees[team, default: 0] { refused.insert(pod.key) }
             }
-            let wanted: Int = pods.filter { isFirm($0) || $0.stopCost.kind == .serves }.reduce(0) {
-                $0 + $1.cardThousandths
-            }
-            return wanted > 1000 * policy.guarantees[owner, default: 0] ? pods.filter(isFirm) : []
         }
-        return told.intersection(unstoppable.map(\.key))
+        return refused
+    }
+}
+
+extension [PodState] {
+    fileprivate var cardThousandths: Int { self.reduce(0) { $0 + $1.cardThousandths } }
+}
+
+extension PodState {
+    /// Whether a take-back may not stop the pod.
+    fileprivate func isFirm(among pods: [PodState], _ budgets: [DisruptionBudget]) -> Bool {
+        if budgets.contains(where: { $0.covers(self) }) { return true }
+        let count: Int = pods.count { $0.controller == self.controller }
+        let lacksRetries: Bool = self.jobRetries?.evictionsLeft ?? .max < count + (self.group == nil ? 1 : count)
+        return !self.stopCost.hasConsent && (self.stopCost.kind == .ends || self.refusesDisruption || lacksRetries)
+    }
+
+    fileprivate func fillsGuaranteeFirst(among pods: [PodState], _ budgets: [DisruptionBudget]) -> Bool {
+        self.stopCost.kind == .serves && !self.stopCost.hasConsent || self.isFirm(among: pods, budgets)
     }
 }

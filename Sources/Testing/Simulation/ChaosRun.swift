@@ -16,7 +16,7 @@ public struct ChaosOptions: Hashable, Sendable {
     /// Whether the seller also buys for ordinary pods, consolidates and has rules. Nil: in one world of 13, unless
     /// `seller` is set.
     package var hasNeighbour: Bool?
-    /// Whether each workload has an owner of its own, and every second owner a guarantee.
+    /// Whether two teams with guarantees run jobs, services and notebooks.
     package var hasTeams = false
     /// A limit in dollars for the pool beside Karpenter, in place of the one that the seed chooses.
     package var maxPerHourMicroUSD: Int64?

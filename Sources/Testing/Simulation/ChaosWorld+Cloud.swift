@@ -132,7 +132,8 @@ extension ChaosWorld {
             }
             if node != self.store.nodes[name] { self.store.put(node) }
             return .succeeded
-        case .mark(let target, _):
+        case .mark(let target, let mark):
+            if mark.stopsServiceFor != nil { self.auditor.reclaims.warnedMillis[target.uid] = self.now }
             return self.store.pods[target.key]?.observed.uid == target.uid ? .succeeded : .notFound
         }
     }

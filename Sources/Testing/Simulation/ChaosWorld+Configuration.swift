@@ -30,8 +30,11 @@ extension ChaosWorld {
         self.shortenWaits(of: &configuration)
         configuration.planner.searchesFixes = self.searchesFixes
         configuration.planner.provesBound = self.searchesFixes
-        if self.hasStreams || self.options.hasTeams { configuration.planner.queue.ownerLabel = "app" }
-        if self.options.hasTeams { configuration.planner.queue.guarantees = ["w1": 8, "w3": 8, "w5": 8] }
+        if self.hasStreams { configuration.planner.queue.ownerLabel = "app" }
+        if self.options.hasTeams {
+            configuration.planner.queue.ownerLabel = SimulatedWorkload.teamLabel
+            configuration.planner.queue.guarantees = Self.guarantees
+        }
         if self.options.hasEverything { configuration.planner.queue.moves = .enabled }
         configuration.health.repairs = self.health.repairs
         configuration.health.startTimeoutSeconds = self.kubelets.startTimeoutSeconds

@@ -69,14 +69,15 @@ extension ChaosWorld {
         }
         workload.refusesDisruption = self.generator.once(in: 5)
         workload.job = SimulatedJob.any(&self.generator)
-        workload.consentsToStop = self.options.hasTeams
         let isService = !isGang && workload.job == nil && self.generator.once(in: 2)
         workload.work =
             isService ? .replica : self.generator.pick([.checkpoints(seconds: 60), .safeToEvict, .noCheckpoints])
+        if self.options.hasTeams { self.joinTeam(&workload) }
         if self.health.hasSpares { workload.spareNodes = 1 + self.workloads.count % 2 }
         if self.hasStreams { self.addRunTime(to: &workload) }
         self.note(
             "\(workload.name): \(podCount) pods of \(workload.devicesPerPod)\(workload.sharesDevices ? " shared" : ""), min \(workload.minMember ?? 0), \(workload.mechanismText), \(workload.stopCost.cause)"
+                + (workload.team.map { ", team \($0)" } ?? "")
         )
         self.workloads.append(workload)
         self.submitToKueue(self.workloads.count - 1)

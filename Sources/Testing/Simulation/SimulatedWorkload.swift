@@ -6,7 +6,10 @@ struct SimulatedWorkload {
     /// A node label that the configuration of Berth's pools declares, but that real nodes lack.
     static let promisedLabel = "example.com/fast-network"
 
+    static let teamLabel = "team"
+
     var name: String
+    var team: String?
     var podCount: Int
     /// The number of whole devices, or 1 for a share of one device.
     var devicesPerPod: Int
@@ -108,6 +111,7 @@ struct SimulatedWorkload {
             requests: ResourceAmounts([.cpu: self.cpuMillis, resource: Int64(self.devicesPerPod)]),
             deviceRequests: self.devicesPerPod > 0 ? [devices] : [],
             group: self.group)
+        pod.labels[Self.teamLabel] = self.team
         pod.refusesDisruption = self.refusesDisruption
         pod.stopCost = self.stopCost
         pod.runTime = RunTime(
