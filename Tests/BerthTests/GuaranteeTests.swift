@@ -109,13 +109,13 @@ struct GuaranteeTests {
         #expect(Self.plan(pods + [budget]).table.contains("out of their PodDisruptionBudget"))
     }
 
-    @Test("a Job borrows for no more pods than it has retries", arguments: [1, 2])
+    @Test("a Job borrows only with a retry for each pod, and one for a crash", arguments: [1, 2, 3])
     func retries(limit: Int) {
         let job = SmallPlan.object(
             "batch/v1/Job", "j", metadata: "namespace: a",
             "parallelism: 2, completions: 9, backoffLimit: \(limit), template: {spec: {restartPolicy: Never, "
                 + "\(SmallPlan.containers(gpus: 8))}}")
-        #expect(Self.plan([job]).table.contains("AboveGuarantee") == (limit == 1))
+        #expect(Self.plan([job]).table.contains("AboveGuarantee") == (limit < 3))
     }
 
     @Test("beside a pool, a node is bought for a bare pod of a team without a guarantee")

@@ -46,7 +46,7 @@ struct HandoverTests {
     func rules() {
         var (limited, guaranteed, sharing) = (World(), World(), World())
         limited.configuration.limitsSpending = true
-        guaranteed.configuration.planner.queue.guarantees = ["ml": 16]
+        guaranteed.configuration.planner.queue.guarantees = ["ml": 8]
         sharing.waiting.deviceRequests[0].memoryMiBPerDevice = 1024
         #expect([limited, guaranteed, sharing].flatMap(\.handedOver).isEmpty)
     }
@@ -66,5 +66,13 @@ struct HandoverTests {
         world.waiting = .gpu("member", count: 4, group: "g")
         world.groups = [PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: 1)]
         #expect(world.handedOver.isEmpty)
+    }
+
+    @Test("pods lose their gates as far as their guarantee reaches")
+    func withinGuarantee() {
+        var world = World()
+        world.configuration.planner.queue.guarantees = ["ml": 12]
+        world.others = [.gpu("x", count: 4)]
+        #expect(world.handedOver == ["waiting"])
     }
 }

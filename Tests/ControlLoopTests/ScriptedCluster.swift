@@ -76,6 +76,13 @@ struct ScriptedCluster {
             self.events += self.groups.suffix(1).map(Event.groupChanged)
         case "pod": try self.readPod(&line)
         case "end": self.remove(PodKey(namespace: "ml", name: try line.name()))
+        case "crash":
+            self.settle()
+            let key = PodKey(namespace: "ml", name: try line.name())
+            guard let gang = self.pods[key]?.state.group else { throw line.error("no member of a gang") }
+            self.loop.receive(lostPods: [key: gang.name], endedOwners: [], atMillis: self.now)
+            self.remove(key)
+        case "cancel": self.loop.receive(lostPods: [:], endedOwners: [try line.name()], atMillis: self.now)
         case "queue": self.noteQueue()
         case "notice":
             let machine = MachineID(try line.name())
@@ -109,6 +116,11 @@ struct ScriptedCluster {
         state.controllerName = try line.value("app")
         state.labels["team"] = try line.value("team")
         if line.flag("checkpoints") { state.stopCost = StopCost(.checkpoints(seconds: 1800)) }
+        if line.flag("replica") {
+            let service = ServiceKey(namespace: "ml", name: "Deployment/\(state.controller.name)")
+            (state.stopCost, state.runTime.isService) = (StopCost(.replica), true)
+            state.replica = Replica(service: service, isReady: state.node != nil)
+        }
         if line.flag("bare") { state.stopCost = StopCost(.noController) }
         (state.refusesDisruption, state.stopCost.hasConsent) = (line.flag("protected"), line.flag("consents"))
         if let queued = try line.integer("queued") { state.runTime.queuedSeconds = self.wallSeconds - Int64(queued) }

@@ -180,4 +180,16 @@ struct ServiceTurnTests {
         #expect(world.briefs.contains("untaint m1 berth.dev/giving-back"))
         #expect(world.loop.step([], atMillis: world.now).stalledMoves.map(\.key.name) == ["b", "c"])
     }
+
+    @Test("a successor without a probe gets ten minutes to load")
+    func withoutProbe() {
+        var world = Self.consolidation(["a", "b", "c"].map { Self.replica($0, on: "m1") })
+        #expect(Self.evicted(in: &world, after: 3) == ["a"])
+        var successor = Self.replica("a2", on: "m2")
+        successor.state.replica?.lacksProbe = true
+        successor.state.runTime.startSeconds = (world.loop.configuration.epochMillis + world.now) / 1000
+        world.apply(.podChanged(successor))
+        #expect(Self.evicted(in: &world, after: 9).isEmpty)
+        #expect(Self.evicted(in: &world, after: 3) == ["b"])
+    }
 }
