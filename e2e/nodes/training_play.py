@@ -1,4 +1,4 @@
-"""The job of docs/guides/survive-interruptions.md, with Debian's PyTorch in place of its image."""
+"""The job of docs/guides/train-on-spot.md, with Debian's PyTorch in place of its image."""
 
 import contextlib
 import re
@@ -12,6 +12,7 @@ from paths import ROOT
 from real_plane import Refused
 from scene import JOBS, Scene, expect, name_of
 
+EXAMPLE = ROOT / "examples/train-on-spot"
 # The first announces no time, the second two minutes. So the annotation appears, and then its value changes.
 WARNING_TAINT = "aws-node-termination-handler/rebalance-recommendation"
 NOTICE_TAINT = "aws-node-termination-handler/spot-itn"
@@ -45,9 +46,9 @@ def submit(scene: Scene) -> None:
         "accessModes": ["ReadWriteMany"], "capacity": {"storage": "1Gi"},
         "hostPath": {"path": str(scene.cluster.folder / "checkpoints"), "type": "DirectoryOrCreate"}}})
     scene.create("/api/v1/namespaces/default/configmaps", {
-        "metadata": {"name": "train"}, "data": {"train.py": (ROOT / "examples/train.py").read_text()}})
+        "metadata": {"name": "train"}, "data": {script.name: script.read_text() for script in EXAMPLE.glob("*.py")}})
     manifest = scene.cluster.folder / "torchrun-job.yaml"
-    manifest.write_text(re.sub("image: .*", f"image: {images.TORCH}", (ROOT / "examples" / manifest.name).read_text()))
+    manifest.write_text(re.sub("image: .*", f"image: {images.TORCH}", (EXAMPLE / "job.yaml").read_text()))
     scene.created += ["/api/v1/namespaces/default/persistentvolumeclaims/train-checkpoints",
                       "/api/v1/namespaces/default/services/train", f"{JOBS}/train"]
     scene.cluster.run("kubectl", "apply", "-f", manifest)

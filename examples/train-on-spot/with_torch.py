@@ -1,7 +1,6 @@
-"""Trains a small model with gloo on CPUs, and resumes from its last checkpoint. examples/torchrun-job.yaml runs it.
+"""Trains a small model with gloo on CPUs, and resumes from its last checkpoint. job.yaml runs it with torchrun.
 
-Rank 0 writes a checkpoint at regular steps, and whenever the value of the annotation berth.dev/checkpoint-by changes.
-Berth annotates every member of the gang, and all ranks have the same weights, so no other rank needs to watch.
+All ranks have the same weights, so only rank 0 writes a checkpoint: at regular steps, and on Berth's notice.
 """
 
 import datetime
@@ -11,21 +10,13 @@ import time
 
 import torch
 import torch.distributed
+from notice import Notice
 
-ANNOTATIONS = pathlib.Path("/etc/podinfo/annotations")
-CHECKPOINT = pathlib.Path("/checkpoints/model.pt")
-STEP_COUNT, STEPS_PER_CHECKPOINT, STEPS_PER_REPORT = 18000, 3000, 10
+CHECKPOINT = pathlib.Path(os.environ.get("CHECKPOINTS", "/checkpoints")) / "model.pt"
+STEP_COUNT = int(os.environ.get("STEPS", 18000))
+STEPS_PER_CHECKPOINT, STEPS_PER_REPORT = 3000, 10
 # The model is tiny. With this pause in each step, the training takes about an hour.
 PAUSE_SECONDS = 0.2
-
-
-def read_deadline() -> str | None:
-    """The value of berth.dev/checkpoint-by. The file has one line for each annotation: key="value"."""
-    for line in ANNOTATIONS.read_text().splitlines():
-        key, _, value = line.partition("=")
-        if key == "berth.dev/checkpoint-by":
-            return value.strip('"')
-    return None
 
 
 def write_checkpoint(model: torch.nn.Module, optimizer: torch.optim.Optimizer, step: int, cause: str) -> None:
@@ -59,7 +50,7 @@ def main() -> None:
     replicas = torch.nn.parallel.DistributedDataParallel(model)
     print(f"rank {rank} of {rank_count} starts after step {done_count}", flush=True)
 
-    handled_deadline = None
+    notice = Notice()
     for step in range(done_count + 1, STEP_COUNT + 1):
         # The data depend only on the step and the rank, so a resumed run repeats the steps that were lost.
         inputs = torch.randn(32, 16, generator=torch.Generator().manual_seed(step * rank_count + rank))
@@ -68,16 +59,15 @@ def main() -> None:
         loss.backward()
         optimizer.step()
         time.sleep(PAUSE_SECONDS)
+        is_notified = notice.is_new()
         if rank != 0:
             continue
         if step % STEPS_PER_REPORT == 0:
             print(f"step {step}: loss {loss.item():.8f}", flush=True)
-        deadline = read_deadline()
-        if deadline not in (None, handled_deadline):
-            write_checkpoint(model, optimizer, step, f"checkpoint-by is {deadline}")
+        if is_notified:
+            write_checkpoint(model, optimizer, step, f"checkpoint-by is {notice.deadline}")
         elif step % STEPS_PER_CHECKPOINT == 0:
             write_checkpoint(model, optimizer, step, "regular")
-        handled_deadline = deadline
     torch.distributed.destroy_process_group()
 
 

@@ -1,6 +1,6 @@
-# A training job that survives the interruption of a node: a gang of 2 pods that run examples/train.py with torchrun.
-# See docs/guides/survive-interruptions.md. First create the ConfigMap with the script:
-#   kubectl create configmap train --from-file=examples/train.py
+# A training job that survives the interruption of a node: a gang of 2 pods that run a script with torchrun.
+# See docs/guides/train-on-spot.md. First create the ConfigMap with the scripts:
+#   kubectl create configmap train --from-file=examples/train-on-spot
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: train-checkpoints}
@@ -48,7 +48,7 @@ spec:
         - --node_rank=$(JOB_COMPLETION_INDEX)
         - --master_addr=train-0.train
         - --master_port=29500
-        - /app/train.py
+        - /app/with_torch.py
         env: [{name: OMP_NUM_THREADS, value: "1"}]
         # The script computes on the CPU. The GPUs give each member a node of its own, as in a real job.
         resources:
