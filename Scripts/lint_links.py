@@ -3,6 +3,7 @@
 
 - Relative links in Markdown files name a file or folder, and an existing heading.
 - Paths that begin with `docs/` or `examples/` exist, in any file: help texts, comments, charts and the pages' commands.
+- A code block whose first line is a comment with the path of an example is a part of that file, apart from indentation.
 - Every page under docs/ is listed in docs/README.md.
 """
 
@@ -16,6 +17,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 INDEX = ROOT / "docs" / "README.md"
 LINK = re.compile(r"\]\((?![a-z]+:)([^)\s]*)\)")
 PATH = re.compile(r"(?<![\w/.:-])(?:docs|examples)/[\w/-]+\.(?:md|json|png|yaml|csv)(?:\.gz)?\b")
+QUOTE = re.compile(r"^```\w+\n# (examples/\S+)\n(.*?)^```", re.MULTILINE | re.DOTALL)
 
 
 def prose(page: pathlib.Path) -> Iterator[tuple[int, str]]:
@@ -50,9 +52,18 @@ def links(page: pathlib.Path) -> Iterator[tuple[int, pathlib.Path, str]]:
             yield number, (page.parent / path).resolve() if path else page, anchor
 
 
+def outdated_quotes(page: pathlib.Path) -> Iterator[str]:
+    """The examples that no longer have the lines that the page quotes."""
+    for path, quote in QUOTE.findall(page.read_text()):
+        example = (ROOT / path).read_text() if (ROOT / path).exists() else ""
+        if " ".join(quote.split()) not in " ".join(example.split()):
+            yield path
+
+
 def problems(file: pathlib.Path) -> Iterator[str]:
     name = file.relative_to(ROOT)
     if file.suffix == ".md":
+        yield from (f"{name}: the quoted lines differ from {path}" for path in outdated_quotes(file))
         for number, target, anchor in links(file):
             if target == file and not anchor:
                 yield f"{name}:{number}: link to the page itself"

@@ -93,10 +93,10 @@ class Guide:
         self.cloud, self.release = Karpenter(kubelets), Release(self.plane, berth)
         self.folder = self.plane.folder / "user"
         self.folder.mkdir()
-        for name in ("charts", "examples"):
-            (self.folder / name).symlink_to(pathlib.Path(name).resolve())
+        (self.folder / "examples").symlink_to(pathlib.Path("examples").resolve())
         self.environment = os.environ | {
             "KUBECONFIG": str(self.plane.kubeconfig), "HOME": str(self.folder),
+            "CHART": str(pathlib.Path("charts/berth").resolve()),
             "PATH": f"{berth.parent}:{os.environ['PATH']}"}
         kubelets.add([node("system", gpus=0)])
         self.release.install("charts/berth", "dryRun=false")

@@ -13,7 +13,7 @@ import sys
 import kubernetes_validate
 import yaml
 
-NOT_KUBERNETES = {"Kustomization", "Component", "ServiceMonitor", "PyTorchJob", "BerthConfiguration", "KubeSchedulerConfiguration"}
+NOT_KUBERNETES = {"Kustomization", "Component", "ServiceMonitor", "PyTorchJob", "List", "BerthConfiguration", "KubeSchedulerConfiguration"}
 failed = checked = 0
 versions = kubernetes_validate.latest_version()
 granted = {}

@@ -65,7 +65,8 @@ class SharingPlays(LeaderFirstPlays):
         work = self.folder / "guide"
         work.mkdir()
         (work / "examples").symlink_to(pathlib.Path("examples").resolve())
-        commands = "helm() { :; }\n" + "".join(re.findall(r"```sh\n(.*?)```", guide, re.DOTALL))
+        # The last block cleans up, which the play does itself after its checks.
+        commands = "helm() { :; }\n" + "".join(re.findall(r"```sh\n(.*?)```", guide, re.DOTALL)[:-1])
         environment = {"KUBECONFIG": str(self.plane.kubeconfig),
                        "PATH": f"{self.controller.binaries}:{os.environ['PATH']}"}
         output = subprocess.check_output(["bash", "-ec", commands], cwd=work, env=os.environ | environment, text=True)

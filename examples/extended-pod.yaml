@@ -6,6 +6,6 @@ spec:
   schedulerName: berth-extended
   containers:
   - name: render
-    image: registry.invalid/render:1
+    image: registry.k8s.io/pause:3.10
     resources:
       limits: {cpu: "4", memory: 32Gi, nvidia.com/gpu: 1}

@@ -17,6 +17,6 @@ spec:
       tolerations: [{key: nvidia.com/gpu, operator: Exists, effect: NoSchedule}]
       containers:
       - name: pytorch
-        image: registry.invalid/trainer:1
+        image: registry.k8s.io/pause:3.10
         resources:
           limits: {cpu: "8", memory: 64Gi, nvidia.com/gpu: 8}

@@ -30,7 +30,8 @@ def commands(page: str, heading: str) -> list[str]:
 
 def shell(cluster: Cluster, *lines: str, codes: tuple[int, ...] = (0,)) -> str:
     """Runs the lines in the folder of the release, with its archive's `berth` once that is unpacked."""
-    setup = [f"cd '{cluster.folder}/dist'", f"export REGISTRY={REGISTRY} COSIGN_PASSWORD=", "PATH=$PWD/berth/bin:$PATH"]
+    setup = [f"cd '{cluster.folder}/dist'", f"export REGISTRY={REGISTRY} COSIGN_PASSWORD=", "PATH=$PWD/berth/bin:$PATH",
+             "CHART=oci://$REGISTRY/charts/berth"]
     return cluster.run("bash", "-ec", "\n".join([*setup, *lines]), codes=codes)
 
 
