@@ -130,8 +130,8 @@ demo: setup ## watch Berth pack pods, buy spot nodes and replace one, on a simul
 	@Scripts/quietly.py 'Building Berth (many minutes the first time):' $(MAKE) --no-print-directory debug
 	@Scripts/demo.py .build/debug .build/demo.html $(if $(KEEP),--keep)
 
-docs/page.png: build ## take the README's picture of the page
-	@Scripts/page_picture.py .build/release/berth $@
+docs/page.png: debug ## take the README's picture of the page
+	@Scripts/page_picture.py .build/debug/berth $@
 
 e2e: debug ## manifests against schemas; alert rules; the controller under their account; its page in a browser; the documented examples and the chart; a real control plane if there is one; the fake server with clients; Cluster API on it; AWS against moto; the packages, installed in a bare root
 	@e2e/manifests.sh
@@ -142,6 +142,7 @@ e2e: debug ## manifests against schemas; alert rules; the controller under their
 	@timeout 900 e2e/chart.py .build/debug
 	@e2e/clients.sh .build/debug/fake-apiserver
 	@e2e/page.sh .build/debug
+	@e2e/train-on-spot.sh
 	SWIFT=$(SWIFT) e2e/cluster-api.sh .build/debug/fake-apiserver
 	SWIFT=$(SWIFT) e2e/aws.sh
 	@e2e/release-access.sh
