@@ -15,7 +15,7 @@ The controller has its default settings. This script is its API server, on loopb
   node     a node joins with its devices and daemons, and a new pod follows, every two seconds; then these nodes leave
   leaving  a new pod, while a tenth of all pods are terminating
 
-Background work (analyses, fill plans and the status of pods) covers the whole cluster and takes a fixed share of the
+Background work (analyses and the status of pods) covers the whole cluster and takes a fixed share of the
 time, so the table shows the CPU time without and with it. Fewer cycles in the large cluster mean that changes had to
 share one.
 """
