@@ -62,14 +62,15 @@ struct DumpTests {
         #expect(gang.contains(#""placed":4,"level":"layer-2","domains":[["us-east-1a","#))
     }
 
-    @Test("the first plan in the README is the program's output")
-    func readme() throws {
+    @Test("the manual's example of a plan is the program's output")
+    func manual() throws {
         let root = Self.examples.deletingLastPathComponent()
-        let readme = String(decoding: try Data(contentsOf: root.appending(path: "README.md")), as: UTF8.self)
+        let manual = String(
+            decoding: try Data(contentsOf: root.appending(path: "docs/reference/plan-output.md")), as: UTF8.self)
         func indented(_ text: String) -> String {
             text.split(separator: "\n", omittingEmptySubsequences: false)
                 .map { $0.isEmpty ? "" : "    \($0)" }.joined(separator: "\n")
         }
-        #expect(readme.contains(indented(Self.plan(Manifest.table).standardOutput)))
+        #expect(manual.contains(indented(Self.plan(Manifest.table).standardOutput)))
     }
 }
