@@ -118,7 +118,7 @@ class Checks:
             mkdir '{PREFIX}' /mnt/bin
             tar -xzf /mnt/berth.tar.gz -C '{PREFIX}' --strip-components=1
             ln -s '{PREFIX}'/bin/* /mnt/bin/
-            berth plan -f '{PREFIX}/examples/eks-p4d.json'""")
+            berth plan -f '{PREFIX}/{EXAMPLE}'""")
         check(f"{name}: unpacked, and the example planned, in {time.monotonic() - start:.1f} s", PLANNED in text, text)
         text = root.output("sh", "-ec", f"""
             cd '{PREFIX}'
