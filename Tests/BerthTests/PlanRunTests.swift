@@ -104,6 +104,20 @@ struct PlanRunTests {
         #expect(response.standardOutput.contains("Pending: InsufficientGPUs"), "\(response)")
     }
 
+    @Test("a StatefulSet without a probe is found by its kind")
+    func statefulSetWithoutProbe() {
+        let objects = """
+            \(SmallPlan.node("gpu-0"))
+            ---
+            {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: train}, spec: {replicas: 1,
+              selector: {matchLabels: {app: train}},
+              template: {metadata: {labels: {app: train}}, spec: {\(SmallPlan.containers(gpus: 1))}}}}
+            """
+        let run = PlanRun(request: .init(explain: "sts/train"))
+        let response = run.respond(to: [Manifest.file(objects, name: "input.yaml")])
+        #expect(response.standardOutput.contains("default/train-0"), "\(response)")
+    }
+
     @Test(
         "a name that is not found gets the namespace that was searched, and the node or pod that may be meant",
         arguments: [

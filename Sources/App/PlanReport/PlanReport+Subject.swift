@@ -36,7 +36,12 @@ extension PlanReport {
             namespace.map { [$0] }
             ?? Set(self.snapshot.pods.map(\.key.namespace) + self.snapshot.groups.map(\.key.namespace)).sorted()
         return places.compactMap { place -> Subject? in
-            if case .service(let owner)? = kind { return self.replica(in: place, of: ["\(owner)/\(name)"]) }
+            if case .service(let owner)? = kind {
+                if let replica = self.replica(in: place, of: ["\(owner)/\(name)"]) { return replica }
+                // Without a probe, a StatefulSet counts as a job, so its pods are no replicas.
+                guard owner == "StatefulSet" else { return nil }
+                return self.representative(in: place) { $0.replica == nil && $0.controllerName == name }
+            }
             switch self.subject(in: place, name, prefersGroup: kind == .group) {
             case .pod(let pod) where kind == .group && pod.name == name: return nil
             case .group where kind == .pod: return nil
