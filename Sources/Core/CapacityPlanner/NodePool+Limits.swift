@@ -1,3 +1,4 @@
+package import SchedulingCycle
 package import SchedulingModel
 
 extension NodePool {
@@ -32,8 +33,8 @@ extension [NodePool] {
     /// How many devices all limits allow these empty pools to have together.
     ///
     /// Spot counts only in a pool that offers nothing else, because work that cannot be stopped runs on demand.
-    package var buyableDeviceCount: Int {
-        var (pools, total) = (self, 0)
+    package var buyableDevices: [BuyableDevices] {
+        var (pools, all) = (self, [BuyableDevices]())
         for (index, pool) in self.enumerated() {
             let steady = pool.offerings.filter { $0.key.capacityType == .onDemand }
             let choices = (steady.isEmpty ? pool.offerings : steady).map {
@@ -44,9 +45,10 @@ extension [NodePool] {
                 best.offering.deviceCount > 0
             else { continue }
             pools.add(best.count, of: best.offering, toPoolAt: index)
-            total += best.count * best.offering.deviceCount
+            all.append(
+                BuyableDevices(count: best.count * best.offering.deviceCount, on: pool.offerings.map(\.template)))
         }
-        return total
+        return all
     }
 
     /// Counts machines towards the `maxNodes` of one pool, and towards the `limits` of all pools in its `limitGroup`.

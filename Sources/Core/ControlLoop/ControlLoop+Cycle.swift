@@ -30,7 +30,7 @@ extension ControlLoop {
             outcome = PlanOutcome(
                 try self.placer.place(
                     atSeconds: seconds, foreignPods: self.foreignPods,
-                    buyableDeviceCount: self.cluster.buyableDeviceCount))
+                    buyableDevices: self.cluster.buyableDevices))
         } catch {
             outcome = PlanOutcome(error)
         }

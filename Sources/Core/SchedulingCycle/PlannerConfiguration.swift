@@ -22,8 +22,8 @@ public struct PlannerConfiguration: Hashable, Sendable {
     public var preempts = false
     /// The order of waiting workloads, and when they reserve nodes.
     package var queue = QueuePolicy()
-    /// The most devices that the pools may have together. Guarantees are shares of these and of the other nodes' devices.
-    package var buyableDeviceCount: Int = 0
+    /// For each pool. Guarantees are shares of these and of the other nodes' devices.
+    package var buyableDevices: [BuyableDevices] = []
     /// Pods whose nomination Berth may not write. They reserve no nodes, because that would not hold.
     package var foreignPods: Set<PodKey> = []
     /// The step limit of the gangs' searches for victims in one plan; single pods have eight times as many. A step is one

@@ -187,7 +187,7 @@ extension ControlLoop {
         guard self.templates.declared != pools else { return false }
         self.templates.declare(pools)
         if !self.configuration.planner.queue.guarantees.isEmpty {
-            self.cluster.buyableDeviceCount = pools.buyableDeviceCount
+            self.cluster.buyableDevices = pools.buyableDevices
         }
         return true
     }

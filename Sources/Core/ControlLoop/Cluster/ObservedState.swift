@@ -1,3 +1,4 @@
+import SchedulingCycle
 import SchedulingModel
 
 /// The cluster as the watches last showed it.
@@ -13,8 +14,8 @@ struct ObservedState: Sendable {
     private(set) var hasSynced = false
     /// Whether the watch of pods or nodes is failing, so that this state may be outdated.
     var isBlind: Bool = false
-    /// See `PlannerConfiguration.buyableDeviceCount`. Only counted if there are guarantees.
-    var buyableDeviceCount: Int = 0
+    /// See `PlannerConfiguration.buyableDevices`. Only counted if there are guarantees.
+    var buyableDevices: [BuyableDevices] = []
     private(set) var terminations = PodTimeline()
 
     /// The node of each cloud machine, for the nodes whose machine ID is known.

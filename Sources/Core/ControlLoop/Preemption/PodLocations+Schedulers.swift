@@ -21,7 +21,7 @@ extension PodLocations {
     var plannerConfiguration: PlannerConfiguration {
         var configuration = self.configuration.planner
         configuration.foreignPods = self.foreignPods
-        configuration.buyableDeviceCount = self.cluster.buyableDeviceCount
+        configuration.buyableDevices = self.cluster.buyableDevices
         return configuration
     }
 

@@ -230,13 +230,13 @@ package struct Placer: Sendable {
     /// - Parameters:
     ///   - now: Seconds since 1970; 0 if unknown.
     ///   - foreignPods: See `PlannerConfiguration.foreignPods`.
-    ///   - buyableDeviceCount: See `PlannerConfiguration.buyableDeviceCount`.
+    ///   - buyableDevices: See `PlannerConfiguration.buyableDevices`.
     /// - Throws: `RefusedPlan` as `Planner.plan` does. The workloads then wait for the next change.
     package mutating func place(
-        atSeconds now: Int64 = 0, foreignPods: Set<PodKey> = [], buyableDeviceCount: Int = 0
+        atSeconds now: Int64 = 0, foreignPods: Set<PodKey> = [], buyableDevices: [BuyableDevices] = []
     ) throws(RefusedPlan) -> Plan {
         var configuration = self.configuration
-        (configuration.foreignPods, configuration.buyableDeviceCount) = (foreignPods, buyableDeviceCount)
+        (configuration.foreignPods, configuration.buyableDevices) = (foreignPods, buyableDevices)
         let rules = QueueRules(configuration, atSeconds: now)
         let (due, priorityLeft) = self.takeDue(rules)
         self.active.formUnion(due)

@@ -16,12 +16,17 @@ extension PlanningCycle {
             for pod in unit.pods { jobPodCounts[self.snapshot.pods[pod].controller, default: 0] += 1 }
         }
         guard !obstacles.isEmpty else { return }
-        let buyable = self.configuration.buyableDeviceCount
-        let fixed = buyable == 0 ? 0 : self.state.cardCount { $0.labels[NodePool.label] == nil }
-        let total = 1000 * max(self.state.cardCount(), fixed + buyable)
+        let (pools, present) = (self.configuration.buyableDevices, self.state.cardCount())
+        let fixed: Int = pools.isEmpty ? present : self.state.cardCount { $0.labels[NodePool.label] == nil }
+        var totals: [PodDemand: Int] = [:]
         var (shares, refusals) = (self.countingFirmPods(in: before), RefusedWorkloads())
         before.offer(units.filter { obstacles[$0.subject] != nil }) { unit in
             let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
+            // A pool that the unit cannot use does not make up for the GPUs that it takes.
+            let members: [PodState] = unit.pods.map { self.snapshot.pods[$0] }
+            let demand: PodDemand = PodDemand(members.first(where: \.usesDevices) ?? members[0])
+            let total: Int = totals[demand] ?? 1000 * max(present, fixed + pools.count(usableBy: demand.example))
+            totals[demand] = total
             var needed: Int = size - self.surgeThousandths(of: unit)
             if brief.contains(unit.subject) {
                 needed += shares.held(by: owner) - shares.heldFirst(by: owner)

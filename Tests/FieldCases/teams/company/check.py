@@ -75,7 +75,8 @@ def purchases(plan):
     full = pod('a/one', 8, 'n0') + pod('b/two', 8, 'n1') + pod('a/bare', 1)
     yield 'own and buyable GPUs add up', bool(plan(full, pools=[{**POOL, 'maxNodes': 1}]).plan['purchases'])
     greedy = pod('a/one', 8, 'n0') + pod('a/two', 8, 'n1') + pod('a/three', 8)
-    limited = plan(greedy, pools=[{**POOL, 'maxUSDPerHour': 25}])
+    small = {**POOL, 'name': 'small', 'instanceTypes': ['g5.2xlarge']}
+    limited = plan(greedy, pools=[{**POOL, 'maxUSDPerHour': 25}, small])
     yield "one team's bare pods leave the money for the other's share", not limited.plan['purchases']
 
 
