@@ -43,6 +43,11 @@ extension PlanReport {
             for disruption in preemption.disruptions { lines.append("      " + Self.text(of: disruption)) }
             if preemption.disruptions.first?.isForGuarantee == true {
                 lines.append("      takes back its guarantee, after a wait of five minutes and a checkpoint notice")
+                if preemption.victims.compactMap(self.snapshot.podIndex).contains(where: {
+                    self.snapshot.pods[$0].replica != nil
+                }) {
+                    lines.append("      a service's last ready replica may first get an hour's warning")
+                }
             }
             if case let cost = self.reasons.stopCost(of: preemption.victims), !cost.isEmpty {
                 lines.append("      " + cost.trimmingPrefix("; "))

@@ -155,7 +155,9 @@ struct Backlog: Sendable {
         let taken = self.queues.values.flatMap { queue in
             zip(1...Self.candidateLimit, queue.byAge).prefix { count, entry in
                 rules.reclaimSeconds(of: entry.ticket) ?? .max <= rules.now
-                    && shares.guarantees(count * entry.ticket.thousandths, to: entry.ticket.owner)
+                    && shares.guarantees(
+                        count * entry.ticket.thousandths, to: entry.ticket.owner,
+                        beforeJobs: entry.ticket.goesBeforeJobs)
             }
         }.map(\.1.workload)
         for workload in taken { self.remove(workload) }

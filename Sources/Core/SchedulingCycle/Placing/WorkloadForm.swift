@@ -33,6 +33,7 @@ struct WorkloadForm: Hashable, Sendable {
     /// With guarantees, equal workloads of different owners have different rights. Nil without any.
     private let owner: String?
     private let yieldsToGuarantees: Bool
+    private let goesBeforeJobs: Bool
     /// The gang's only group, without its name.
     private var group: PodGroup?
     /// The workload itself, if the other properties do not describe it fully.
@@ -49,6 +50,7 @@ struct WorkloadForm: Hashable, Sendable {
         let first = pods[0]
         self.owner = policy.guarantees.isEmpty ? nil : policy.owner(of: first)
         self.yieldsToGuarantees = self.owner != nil && first.yieldsToGuarantees
+        self.goesBeforeJobs = self.owner != nil && first.goesBeforeJobs
         var groups: [PodGroup] = []
         if case .gang(let gang) = workload { groups = directory.gangs.groups(of: gang) }
         let isFlat = groups.count <= 1 && !groups.contains { directory.hasBoundMembers($0.key) }

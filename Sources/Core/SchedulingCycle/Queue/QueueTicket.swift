@@ -14,6 +14,8 @@ struct QueueTicket: Hashable, Sendable {
     private(set) var sinceSeconds = Int64.max
     private(set) var standing = QueueStanding.waiting
     private(set) var mayPreempt = true
+    /// See `PodState.goesBeforeJobs`. False without guarantees.
+    let goesBeforeJobs: Bool
     /// Set if the workload replaces a lost replica.
     private(set) var loss: Replica.Loss?
     /// Nil if the workload is not small, is a service, or if the order is not `fair`.
@@ -27,6 +29,7 @@ struct QueueTicket: Hashable, Sendable {
     ///   - hasLostMembers: Whether other members of their gang run, but fewer than its declared minimum.
     init(_ pods: some Collection<PodState>, hasLostMembers: Bool = false, _ policy: QueuePolicy) {
         if hasLostMembers { self.standing = .resumes }
+        self.goesBeforeJobs = !policy.guarantees.isEmpty && pods.allSatisfy(\.goesBeforeJobs)
         let isFair = policy.order == .fair
         self.owner = isFair ? pods.min { $0.key < $1.key }.map(policy.owner(of:)) ?? "" : ""
         var (runSeconds, lacksRunTime, hasService) = (Int64(0), false, false)

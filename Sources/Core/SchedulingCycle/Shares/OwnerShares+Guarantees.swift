@@ -5,8 +5,12 @@ extension OwnerShares {
     func guarantee(of owner: String) -> Int { 1000 * self.policy.guarantees[owner, default: 0] }
 
     /// Whether the owner stays within its guarantee if it gets this much more.
-    func guarantees(_ thousandths: Int, to owner: String) -> Bool {
-        thousandths > 0 && self.held(by: owner) + thousandths <= self.guarantee(of: owner)
+    ///
+    /// - Parameter beforeJobs: Whether the jobs that Berth can stop do not count.
+    func guarantees(_ thousandths: Int, to owner: String, beforeJobs: Bool = false) -> Bool {
+        thousandths > 0
+            && (beforeJobs ? self.heldFirst(by: owner) : self.held(by: owner)) + thousandths
+                <= self.guarantee(of: owner)
     }
 
     /// What is guaranteed to nobody.

@@ -41,7 +41,7 @@ extension PlanningCycle {
             let before = shares
             before.offer(stage.filter { !isResuming($0) }) { unit in
                 let (placedCount, holdCount) = (self.placedPods.count, self.holds.all.count)
-                guard shares.guarantees(self.leastThousandths(of: unit), to: unit.ticket.owner) else { return false }
+                guard self.isGuaranteed(unit, shares) else { return false }
                 guard self.serve(guaranteed: unit, first: unit.isNominated ? nil : unreserved, shares) else {
                     if self.rules.reclaimSeconds(of: unit.ticket) ?? .max <= self.rules.now {
                         self.guarantees.owedOwners.insert(unit.ticket.owner)
@@ -60,6 +60,13 @@ extension PlanningCycle {
         return units.filter {
             !self.guarantees.served.contains($0.subject) && self.guarantees.refused[$0.subject] == nil
         }[...]
+    }
+
+    private mutating func isGuaranteed(_ unit: DemandUnit, _ shares: OwnerShares) -> Bool {
+        let (size, owner) = (self.leastThousandths(of: unit), unit.ticket.owner)
+        if shares.guarantees(size, to: owner) { return true }
+        guard unit.ticket.goesBeforeJobs, shares.guarantees(size, to: owner, beforeJobs: true) else { return false }
+        return self.countingFirmPods(in: shares).guarantees(size, to: owner, beforeJobs: true)
     }
 
     /// - Parameter nodes: These are tried first, so that reservations give way only if they must.
@@ -133,7 +140,8 @@ extension PlanningCycle {
             let state = self.snapshot.pods[pod]
             defer { shares.count(placed: state, sign: 1) }
             guard state.usesDevices, state.yieldsToGuarantees,
-                !shares.guarantees(state.cardThousandths, to: self.rules.policy.owner(of: state))
+                !shares.guarantees(
+                    state.cardThousandths, to: self.rules.policy.owner(of: state), beforeJobs: state.goesBeforeJobs)
             else { continue }
             assignments[index].isAboveGuarantee = true
             gangs.insert(self.state.groups.topGroupByPod[pod])

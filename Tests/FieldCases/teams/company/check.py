@@ -83,6 +83,9 @@ def purchases(plan):
 def preemption(plan):
     full = replicas(2, 2, 'n0') + pod('a/own', 4, 'n0') + job('a/train', 8, 'n1') + job('b/urgent', 2, priority=9)
     yield 'a job that resumes goes before a replica without room', victims(plan(full, queue={})) == ['a/train']
+    own = job('a/train', 8, 'n0') + replicas(1, 1, None)
+    yield 'a service takes back GPUs beside its own job', victims(plan(own + job('c/train', 8, 'n1'))) == ['c/train']
+    yield 'that service is no borrower', 'may be stopped' not in plan(own).table
 
 
 def warnings(plan):
