@@ -115,7 +115,7 @@ struct Evictions: Sendable {
 
     private mutating func prepare(_ eviction: Eviction, besides leaving: Eviction, _ view: ClusterView) -> [Step] {
         let needsNotice =
-            eviction.values.contains(where: \.needsNotice)
+            eviction.values.contains(where: \.needsNotice) && !view.isPreemptionForService(eviction)
             && Self.noticeMillis(for: view.stayingPods(eviction.keys)) > 0
         let tried = view.extend(eviction, byGangMembersIn: leaving)
         let dryRuns = tried.count > 1 || needsNotice ? Self.dryRuns(of: tried, view) : [:]
@@ -344,6 +344,17 @@ extension EvictionReason {
 }
 
 extension ClusterView {
+    /// Whether a replica takes back its guarantee from lower priorities. It would get their GPUs at once without
+    /// guarantees, so it waits for no checkpoint.
+    fileprivate func isPreemptionForService(_ eviction: Eviction) -> Bool {
+        eviction.allSatisfy { key, reason in
+            guard case .aboveGuarantee(let holder) = reason, let replica = self.pods[holder]?.state else {
+                return false
+            }
+            return replica.replica != nil && self.pods[key]?.state.priority ?? .max < replica.priority
+        }
+    }
+
     /// The eviction, and the members of its gangs that it counts on to leave. Pods of reclaimed nodes leave in any case.
     fileprivate func extend(_ eviction: Eviction, byGangMembersIn leaving: Eviction) -> Eviction {
         var all = eviction
