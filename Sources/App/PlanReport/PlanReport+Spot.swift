@@ -76,7 +76,19 @@ extension PlanReport {
     }
 
     func checkpointSection(_ style: TableStyle) -> [String] {
-        guard !self.checkpointSavings.isEmpty else { return [] }
+        guard !self.checkpointSavings.isEmpty else {
+            // Without a stated run time, the price of a purchase cannot include repeated work.
+            let repeating = self.unpreparedWork.filter {
+                $0.pods[0].stopCost.kind == .repeats
+                    && $0.pods.contains { self.newNodes[$0.key]?.capacityType == .spot }
+            }
+            guard let advice = repeating.first?.pods[0].stopCost.advice else { return [] }
+            return [
+                style.heading("Without checkpoints, a long run saves little on spot"),
+                "  an interruption restarts \(AmountText.list(Set(repeating.map(\.name)).sorted())) from the beginning",
+                "  next step: \(advice)",
+            ]
+        }
         let total = PurchaseReport.text(self.checkpointSavings.reduce(0) { $0.addingSaturated($1.perHourMicroUSD) })
         var columns = AlignedColumns()
         columns.add("WORKLOAD", "USD/HOUR", "A STOP", "NEXT STEP")
