@@ -3,7 +3,7 @@ package import SchedulingModel
 /// The part of a node that a pod holds, for dividing the node's price. A MIG slice counts as one GPU.
 package struct GPUShare {
     package let gpus: Double
-    /// Of the node's GPUs, from 0 to 1.
+    /// The share of the node's GPUs, from 0 to 1.
     package let fraction: Double
 
     /// - Parameter claimants: For each card of a DRA driver, the number of pods that use it. They get equal parts.

@@ -11,7 +11,7 @@ struct ExcessLedger {
         var largest: Int = 0
 
         /// - Parameter whole: The size of the victim of which these thousandths are a part.
-        /// - Returns: Whether the owner loses no more than it must.
+        /// - Returns: Whether the owner would still exceed its guarantee if its largest victim stayed.
         mutating func spend(_ thousandths: Int, of whole: Int) -> Bool {
             self.taken += thousandths
             self.largest = max(self.largest, whole)

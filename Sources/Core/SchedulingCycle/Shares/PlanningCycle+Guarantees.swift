@@ -11,7 +11,7 @@ struct GuaranteeRecord {
     var reclaimSeconds: [DemandUnit.Subject: Int64] = [:]
     /// Workloads for which the borrowers are too few.
     var hopeless: Set<WorkloadKey> = []
-    /// The owners whose work has waited within their guarantees for longer than a take-back takes, and has no victims.
+    /// The owners with guaranteed work that may evict borrowers by now, but found no victims.
     var owedOwners: Set<String> = []
     /// The running pods of `countingFirmPods`. Nil until first needed.
     var firmPods: [Int]?

@@ -1,7 +1,7 @@
 import PlacementSolver
 import SchedulingModel
 
-/// Lends guarantees only to work that can give them back.
+/// Lends guarantees only to work that Berth can stop, with exceptions for brief jobs, surge pods and last tries.
 extension PlanningCycle {
     /// Keeps the units that Berth could not stop off the guarantees of others.
     mutating func refuseLoans(to units: [DemandUnit], _ before: OwnerShares) {
@@ -126,7 +126,7 @@ extension PlanningCycle {
         }
     }
 
-    /// What the old pods of the unit's rollout give back once its surge pods are ready.
+    /// The capacity that the rollout's old pods release once its surge pods are ready.
     ///
     /// - Complexity: One pass over the pods for each rollout in a plan.
     private mutating func surgeThousandths(of unit: DemandUnit) -> Int {

@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// How a pod gives back a guarantee that it has borrowed.
+/// The properties that decide whether a pod may borrow GPUs, and whether a take-back may evict it.
 extension PodState {
     /// Whether the pod is a replica that Berth stops only if its owner's services and firm work exceed the guarantee.
     var yieldsAfterJobs: Bool { self.stopCost.kind == .serves && !self.stopCost.hasConsent && self.yieldsToGuarantees }

@@ -1,7 +1,7 @@
 package import KubernetesAPI
 package import SchedulingModel
 
-/// Which pods of an import will be created again, and which owners will create no more.
+/// The pods that their owners will replace, and the owners that no longer create pods.
 package struct OwnerChanges: Sendable {
     /// The pods that have failed or were deleted while their owners run, each with its owner's UID.
     package fileprivate(set) var lostPods: [PodKey: String] = [:]
