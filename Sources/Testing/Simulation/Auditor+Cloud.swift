@@ -120,7 +120,7 @@ extension Auditor {
     private func unbought(_ world: ChaosWorld) -> String? {
         let cluster = world.store.observed
         let snapshot = ClusterSnapshot(
-            nodes: cluster.nodes, pods: self.demand(in: cluster), groups: cluster.groups,
+            nodes: cluster.nodes, pods: self.demand(in: cluster, world), groups: cluster.groups,
             topology: cluster.topology)
         let pools = world.realPools.map { pool in
             var pool = pool

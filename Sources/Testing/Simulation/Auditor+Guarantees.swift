@@ -56,8 +56,10 @@ extension Auditor {
     }
 
     /// The pods that rightly wait beside free capacity: Berth could not stop them again, and their workload does not fit
-    /// in their team's guarantee beside its running services and firm work.
-    func podsThatMayNotBorrow(in cluster: ObservedCluster) -> Set<PodKey> {
+    /// in their team's guarantee beside its running services and firm work. The leader must also report that reason,
+    /// because such a pod may use the GPUs that are guaranteed to no team.
+    func podsThatMayNotBorrow(in cluster: ObservedCluster, _ world: ChaosWorld) -> Set<PodKey> {
+        let pending: [PendingPod] = world.replicas.first(where: \.loop.isLeader)?.loop.published?.plan.pending ?? []
         let teams = Dictionary(grouping: cluster.pods.map(\.state)) { $0.labels[SimulatedWorkload.teamLabel] }
         var refused: Set<PodKey> = []
         for case (let team?, let pods) in teams {
@@ -69,7 +71,7 @@ extension Auditor {
                 if wanted.cardThousandths > 1000 * ChaosWorld.guarantees[team, default: 0] { refused.insert(pod.key) }
             }
         }
-        return refused
+        return refused.intersection(pending.filter { $0.reason == .aboveGuarantee }.map(\.pod))
     }
 }
 

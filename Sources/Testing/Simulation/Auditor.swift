@@ -170,7 +170,7 @@ struct Auditor {
     private func keepsOthersWaiting(_ group: PodGroupKey, _ world: ChaosWorld) -> Bool {
         let cluster = world.store.observed
         let waiting = Set(cluster.pods.filter { $0.state.schedulingPhase == .pending }.map(\.state.key))
-        let pods = self.demand(in: cluster).map { pod in
+        let pods = self.demand(in: cluster, world).map { pod in
             var state = pod
             guard state.group == group else { return state }
             state.schedulingPhase = .pending
@@ -194,8 +194,8 @@ struct Auditor {
 
     /// All pods of the cluster, for planning. A pod that is pinned to a full node, and whose deletion would make its
     /// Job fail, is marked invalid so that the planner does not place it elsewhere. So is a pod that may not borrow.
-    func demand(in cluster: ObservedCluster) -> [PodState] {
-        let refused: Set<PodKey> = self.podsThatMayNotBorrow(in: cluster)
+    func demand(in cluster: ObservedCluster, _ world: ChaosWorld) -> [PodState] {
+        let refused: Set<PodKey> = self.podsThatMayNotBorrow(in: cluster, world)
         return cluster.pods.map { pod in
             var state = pod.state
             if refused.contains(state.key) { state.schedulingPhase = .invalid("above its owner's guarantee") }
@@ -210,7 +210,7 @@ struct Auditor {
     private func unplaced(_ world: ChaosWorld) -> String? {
         let cluster = world.store.observed
         let snapshot = ClusterSnapshot(
-            nodes: cluster.nodes, pods: self.demand(in: cluster), groups: cluster.groups,
+            nodes: cluster.nodes, pods: self.demand(in: cluster, world), groups: cluster.groups,
             topology: cluster.topology,
             budgets: cluster.budgets)
         do throws(RefusedPlan) {
