@@ -74,7 +74,7 @@ struct JobEvictionTests {
                 evictionsLeft: 6),
             Case(
                 testDescription: "of a JobSet that restarts", spec: "backoffLimit: 0", metadata: Self.ofJobSet,
-                others: Self.jobSet(", failurePolicy: {maxRestarts: 3}", restarts: 2)),
+                others: Self.jobSet(", failurePolicy: {maxRestarts: 3}", restarts: 2), evictionsLeft: 1),
             Case(
                 testDescription: "of a JobSet that has restarted often enough", spec: "backoffLimit: 0",
                 metadata: Self.ofJobSet, others: Self.jobSet(", failurePolicy: {maxRestarts: 3}", restarts: 3),

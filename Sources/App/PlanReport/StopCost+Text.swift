@@ -26,7 +26,7 @@ extension StopCost {
     static let safeToEvictLine: String = "cluster-autoscaler.kubernetes.io/safe-to-evict: \"true\""
 
     package var causeText: String {
-        let pod = self.sharedCause == nil ? "the pod" : "a member of its gang"
+        let pod = self.cause == self.ownCause ? "the pod" : "a member of its gang"
         return switch self.cause {
         case .unstated: "nothing is known about the owner of \(pod)"
         case .replica: "its controller keeps its replicas running"
@@ -38,7 +38,7 @@ extension StopCost {
         case .session: "\(pod) is a notebook or the head of a Ray cluster, and what runs in it is lost"
         case .unknownOwner(let kind): "Berth does not know whether its \(kind.prefix(80)) replaces \(pod)"
         case .noController: "\(pod) has no controller"
-        case .noRetries where self.sharedCause == nil: "its Job has no retry left, and fails"
+        case .noRetries where self.cause == self.ownCause: "its Job has no retry left, and fails"
         case .noRetries: "its Job has fewer retries left than pods, and fails"
         case .ownerFails(let kind, _): "its \(kind) fails if it loses \(pod)"
         }
@@ -46,7 +46,7 @@ extension StopCost {
 
     /// The line that would make the stop cheaper; nil if it is cheap.
     var advice: String? {
-        let annotate = "annotate \(self.sharedCause == nil ? "the pod" : "all members") with"
+        let annotate = "annotate \(self.cause == self.ownCause ? "the pod" : "all members") with"
         return switch self.cause {
         case .unstated, .replica, .checkpoints, .safeToEvict, .lostWorkHours: nil
         case .noCheckpoints: "if the program resumes from checkpoints, \(annotate) \(Self.checkpointLine)"
@@ -54,7 +54,7 @@ extension StopCost {
         case .session: "if that does no harm, \(annotate) \(Self.safeToEvictLine)"
         case .unknownOwner: "if it does and the program resumes, \(annotate) \(Self.checkpointLine)"
         case .noController: "run it as a Job with retries"
-        case .noRetries where self.sharedCause == nil:
+        case .noRetries where self.cause == self.ownCause:
             "raise the Job's backoffLimit, or a JobSet's failurePolicy.maxRestarts"
         case .noRetries:
             "raise backoffLimit, or replace it by backoffLimitPerIndex: 10 in an Indexed Job, or raise a JobSet's failurePolicy.maxRestarts"
@@ -69,6 +69,10 @@ extension AlignedColumns {
         self.add("stop", cost.kind.text)
         self.add("because", cost.causeText)
         if let advice = cost.advice { self.add("change", advice) }
+        if cost.peerLoss == .failsOwner {
+            self.add("peers", "fail the job if a node is lost without a notice, so it avoids spot")
+            self.add("change", "use restartPolicy: OnFailure with a higher backoffLimit")
+        }
         if cost.hasLocalData {
             self.add("emptyDir", "keeps Berth from moving it, unless it has \(StopCost.safeToEvictLine)")
         }

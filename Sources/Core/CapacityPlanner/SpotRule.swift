@@ -29,7 +29,7 @@ package final class SpotRule {
 
     /// A quick test. If it is false for all members, `avoidsSpot` is false.
     package static func concerns(_ pod: PodState) -> Bool {
-        if pod.stopCost.kind == .ends { return pod.runTime.statedSeconds ?? .max > Self.shortSeconds }
+        if pod.stopCost.endsWithNode { return pod.runTime.statedSeconds ?? .max > Self.shortSeconds }
         return pod.stopCost.lostRuns.count > 0 || Self.unsavedSeconds(of: pod) > Self.shortSeconds
     }
 
@@ -39,7 +39,7 @@ package final class SpotRule {
         guard self.hasChoice, case let risky = pods.filter(Self.concerns), !risky.isEmpty else { return false }
         let offers = self.offers(for: pods)
         guard let steady = offers.filter({ !$0.isSpot }).map(\.price).min() else { return false }
-        if risky.contains(where: { $0.stopCost.kind == .ends }) { return true }
+        if risky.contains(where: \.stopCost.endsWithNode) { return true }
         let lost = risky.map(\.stopCost.lostRuns).max { $0.seconds < $1.seconds } ?? StopCost.LostRuns()
         let lostHours = Double(lost.seconds) / 3600 + Double(lost.count) * self.interruptions.restartHours
         let runHours = Double(max(Self.shortSeconds, Int64(lost.seconds) / Int64(max(1, lost.count)))) / 3600

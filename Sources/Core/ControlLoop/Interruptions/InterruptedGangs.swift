@@ -37,3 +37,10 @@ struct InterruptedGangs {
         }
     }
 }
+
+extension ObservedPod {
+    /// Whether Berth evicts the whole gang if it loses a member.
+    var leavesWithPeers: Bool {
+        self.restartsWithGang || [.spendsLastRestarts, .failsOwner].contains(self.state.stopCost.peerLoss)
+    }
+}

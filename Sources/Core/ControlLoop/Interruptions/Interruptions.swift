@@ -135,7 +135,7 @@ struct Interruptions: Sendable {
             // A survey forgets the answer while the gang's dry runs are tried.
             let moves =
                 answer == .move
-                || answer == nil && cause != .reclaimedNode && members.contains(where: \.restartsWithGang)
+                || answer == nil && cause != .reclaimedNode && members.contains(where: \.leavesWithPeers)
             if moves, cause == .reclaimedNode { self.nodes.moved(gang) }
             propose(moves ? members : membersByGang[gang, default: []]) {
                 $0 == name ? .interrupted(name) : .gangMoves(gang, from: name)
@@ -173,7 +173,7 @@ struct Interruptions: Sendable {
         // A gang must restart as a whole if a member declares that, or runs on a TPU slice.
         let gangs = InterruptedGangs(snapshot, taken: Set(self.nodes.notices.keys)) { key in
             guard let pod = view.pods[key] else { return false }
-            return pod.restartsWithGang || view.place(of: pod).flatMap { view.nodes[$0]?.slice } != nil
+            return pod.leavesWithPeers || view.place(of: pod).flatMap { view.nodes[$0]?.slice } != nil
         }
         let replaced = view.podsRestarting(on: self.nodes.notices.filter(\.value.isForReplacement).map(\.key))
         let moving = replaced.filter { !view.isLeaving($0) }.compactMap { view.gangs.gang(of: $0.state) }

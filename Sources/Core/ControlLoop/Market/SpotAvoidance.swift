@@ -31,14 +31,17 @@ struct SpotAvoidance: Sendable {
             var states = members.map(\.state).sorted { $0.key < $1.key }
             for index in states.indices { predecessors.apply(to: &states[index]) }
             let avoidsSpot = states.contains(where: \.usesDevices) && rule.avoidsSpot(states)
+            let loners = states.filter { $0.stopCost.peerLoss == .goesOn }
+            let lonersAvoidSpot = avoidsSpot && rule.avoidsSpot(loners)
             for member in members {
+                let isAtRisk = member.state.stopCost.peerLoss == .goesOn ? lonersAvoidSpot : avoidsSpot
                 let key = member.state.key
                 let isForeign =
                     view.configuration.foreignPods.map {
                         $0.contains(key) && !view.configuration.extenderPods.contains(key)
                     }
                     ?? member.isForeign
-                let avoids = (avoidsSpot || self.anchors.contains(key)) && !isForeign && !self.excused.contains(key)
+                let avoids = (isAtRisk || self.anchors.contains(key)) && !isForeign && !self.excused.contains(key)
                 if avoids ? self.pods.insert(key).inserted : self.pods.remove(key) != nil { flipped.append(key) }
             }
         }

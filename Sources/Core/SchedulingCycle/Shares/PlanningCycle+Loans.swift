@@ -96,7 +96,9 @@ extension PlanningCycle {
     ///
     /// - Parameter jobPodCounts: The other pods of each Job, which share its retries.
     func obstacleToRecall(of unit: DemandUnit, _ jobPodCounts: [ControllerKey: Int]) -> Protection? {
-        let pods = unit.pods.map { self.snapshot.pods[$0] }
+        var pods = unit.pods.map { self.snapshot.pods[$0] }
+        // Optional workers are taken back without their head.
+        if pods.allSatisfy({ !$0.usesDevices || $0.stopCost.peerLoss == .goesOn }) { pods = pods.filter(\.usesDevices) }
         if pods.contains(where: self.hasBudget) { return .budget }
         guard pods.allSatisfy(\.yieldsToGuarantees) else { return .endsWork }
         let lacksRetries: Bool = Dictionary(grouping: pods, by: \.controller).contains { job, own in
@@ -120,7 +122,7 @@ extension PlanningCycle {
     private func isFormerBorrower(_ unit: DemandUnit, _ jobPodCounts: [ControllerKey: Int]) -> Bool {
         let pods = unit.pods.map { self.snapshot.pods[$0] }
         return pods.allSatisfy { pod in
-            pod.jobRetries?.lossCount ?? 0 > 0 && !pod.refusesDisruption && !pod.stopCost.hasJobDeadline
+            pod.jobRetries?.spentCount ?? 0 > 0 && !pod.refusesDisruption && !pod.stopCost.hasJobDeadline
                 && !self.hasBudget(pod)
                 && !pod.lacksRetries(amongPodCount: jobPodCounts[pod.controller, default: 0], countsLost: true)
         }

@@ -16,7 +16,7 @@ extension PodState {
     /// - Parameter countsLost: Whether the retries that the Job has used count as unused.
     func lacksRetries(amongPodCount count: Int, countsLost: Bool = false) -> Bool {
         guard let retries = self.jobRetries, !self.stopCost.hasConsent else { return false }
-        let lost: Int = countsLost ? retries.lossCount : 0
+        let lost: Int = countsLost ? retries.spentCount : 0
         let needed: Int = count + (self.group == nil && retries.index == nil ? 1 : count)
         guard retries.index != nil else { return retries.evictionsLeft ?? .max < needed - lost }
         return retries.evictionsLeft ?? .max < 2 - lost || retries.evictionsLeftInJob ?? .max < needed - lost * count

@@ -16,6 +16,7 @@ extension PodState {
     package var yieldsToGuarantees: Bool {
         !self.isDaemonOrStaticPod
             && (self.stopCost.hasConsent
-                || self.stopCost.kind != .ends && !self.refusesDisruption && !self.stopCost.hasJobDeadline)
+                || (self.stopCost.sharedCause ?? self.stopCost.ownCause).kind != .ends && !self.refusesDisruption
+                    && !self.stopCost.hasJobDeadline)
     }
 }

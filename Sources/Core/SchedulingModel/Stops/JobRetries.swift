@@ -16,16 +16,21 @@ public final class JobRetries: Hashable, Sendable {
     /// If `index` is set: how many more pods of all indexes together may be evicted. Nil: any number.
     package let evictionsLeftInJob: Int?
 
+    /// `lossCount`, and the pods that the Job's predecessors have lost before their JobSet restarted.
+    package let spentCount: Int
+
     public convenience init(job: String, index: Int? = nil, evictionsLeft: Int?, lossCount: Int = 0) {
         self.init(job: job, index: index, evictionsLeft: evictionsLeft, inJob: nil, lossCount: lossCount)
     }
 
-    package init(job: String, index: Int?, evictionsLeft: Int?, inJob: Int?, lossCount: Int) {
+    package init(job: String, index: Int?, evictionsLeft: Int?, inJob: Int?, lossCount: Int, earlierLossCount: Int = 0)
+    {
         self.job = job
         self.index = index
         self.evictionsLeft = evictionsLeft
         self.evictionsLeftInJob = index == nil ? nil : inJob
         self.lossCount = lossCount
+        self.spentCount = Int(Int64(lossCount).addingSaturated(Int64(earlierLossCount)))
     }
 
     /// The limit that the indexes share; nil if there is none. The delay depends only on the losses of one index.
@@ -50,7 +55,8 @@ public final class JobRetries: Hashable, Sendable {
     public static func == (lhs: JobRetries, rhs: JobRetries) -> Bool {
         lhs === rhs
             || lhs.job == rhs.job && lhs.index == rhs.index && lhs.evictionsLeft == rhs.evictionsLeft
-                && lhs.lossCount == rhs.lossCount && lhs.evictionsLeftInJob == rhs.evictionsLeftInJob
+                && lhs.lossCount == rhs.lossCount && lhs.spentCount == rhs.spentCount
+                && lhs.evictionsLeftInJob == rhs.evictionsLeftInJob
     }
 
     public func hash(into hasher: inout Hasher) {

@@ -55,12 +55,29 @@ package struct StopCost: Hashable, Sendable {
         }
     }
 
+    /// What happens to a member when another member of its gang is lost.
+    package enum PeerLoss: Hashable, Sendable {
+        /// It exits, and its owner starts it again.
+        case restarts
+        /// It goes on, and so do the others if it is lost. A worker of a Ray cluster does that.
+        case goesOn
+        /// Its restart would leave the owner too few for one crash. An eviction costs less, so Berth evicts it too.
+        case spendsLastRestarts
+        /// Its exit fails the owner, unless Berth has had the time to evict it.
+        case failsOwner
+    }
+
     /// The runs that a pod's predecessors have lost.
     package struct LostRuns: Hashable, Sendable {
         package private(set) var count: UInt16 = 0
         package private(set) var seconds: Int32 = 0
 
         package init() {}
+
+        package init(count: Int64, seconds: Int64) {
+            self.count = UInt16(clamping: count)
+            self.seconds = Int32(clamping: max(0, seconds))
+        }
 
         package mutating func add(seconds: Int64) {
             self.count = UInt16(clamping: Int(self.count) + 1)
@@ -75,6 +92,7 @@ package struct StopCost: Hashable, Sendable {
     package var ownCause: Cause
     /// Set if the stop of the pod's gang, or of its Job's pods on one node, costs more than that of the pod.
     package var sharedCause: Cause?
+    package var peerLoss: PeerLoss = .restarts
     /// Only the control loop sets this, for work that repeats.
     package var lostRuns: LostRuns = LostRuns()
     /// Whether the pod of a job has an `emptyDir` on disk, and does not say that it is safe to evict.
@@ -88,8 +106,11 @@ package struct StopCost: Hashable, Sendable {
 
     package init(_ cause: Cause) { self.ownCause = cause }
 
-    package var cause: Cause { self.sharedCause ?? self.ownCause }
+    package var cause: Cause { self.peerLoss == .goesOn ? self.ownCause : self.sharedCause ?? self.ownCause }
     package var kind: Kind { self.cause.kind }
+
+    /// Whether the work ends if a node disappears without a notice, as a spot machine may.
+    package var endsWithNode: Bool { self.kind == .ends || self.peerLoss == .failsOwner }
 
     package var checkpointSeconds: Int64? {
         if case .checkpoints(let seconds) = self.ownCause { Int64(seconds) } else { nil }

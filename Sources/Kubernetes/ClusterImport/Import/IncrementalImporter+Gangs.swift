@@ -123,6 +123,14 @@ extension IncrementalImporter {
             }
     }
 
+    /// The members of an elastic gang outlive a peer.
+    private func peerLoss(in gang: TrackedGang) -> StopCost.PeerLoss {
+        guard let root = gang.root, gang.members.contains(where: { $0.peerAnswer != nil }) else { return .restarts }
+        let members = gang.members.filter { $0.state?.isTerminating == false }
+        guard members.count <= root.podMinimum else { return .restarts }
+        return StopCost.PeerLoss(among: members, mayBeShards: self.mayBeShards(gang))
+    }
+
     /// Sets each member's group and rank, and adds changed groups to `changes`. A group is left out if none of its
     /// members is bound or planned by Berth.
     private func report(_ gang: TrackedGang, _ changes: inout ClusterChanges) {
@@ -130,8 +138,10 @@ extension IncrementalImporter {
         if let root = gang.root, let key = gang.key {
             resolution.add(root, key: key, parent: nil, gang.identity.source)
         }
-        gang.root = nil
         let cause = StopCost.cause(ofGang: gang.members.compactMap(\.state).sorted { $0.key < $1.key })
+        let lossOfGang = cause.kind == .ends ? .restarts : self.peerLoss(in: gang)
+        gang.root = nil
+        let optional = resolution.optionalGroups
         if cause == .noRetries, resolution.groups.count == 1, resolution.groups[0].topology.isEmpty {
             resolution.groups[0].isEvictedSingly = self.mayBeShards(gang)
         }
@@ -142,12 +152,14 @@ extension IncrementalImporter {
             let membership = state.schedulingPhase.countsForGangs ? resolution.memberships[pod.key] : nil
             var next = membership?.group
             while let key = next, used.insert(key).inserted { next = parents[key] ?? nil }
-            let sharedCause = membership != nil && cause.kind > state.stopCost.ownCause.kind ? cause : pod.causeOfJob
-            guard
-                state.group != membership?.group || state.rank != membership?.rank
-                    || state.stopCost.sharedCause != sharedCause
-            else { continue }
-            pod.state?.stopCost.sharedCause = sharedCause
+            var cost = state.stopCost
+            cost.peerLoss = pod.peerAnswer == .goesOn ? .goesOn : lossOfGang
+            let stopsAlone = membership.map { cost.peerLoss == .goesOn && optional.contains($0.group) } ?? true
+            cost.sharedCause = !stopsAlone && cause.kind > cost.ownCause.kind ? cause : pod.causeOfJob
+            guard state.group != membership?.group || state.rank != membership?.rank || state.stopCost != cost else {
+                continue
+            }
+            pod.state?.stopCost = cost
             pod.state?.group = membership?.group
             pod.state?.rank = membership?.rank
             self.markChanged(pod)
@@ -191,6 +203,9 @@ extension GangIdentity {
 private struct GangResolution {
     var groups: [PodGroup] = []
     var memberships: [PodKey: (group: PodGroupKey, rank: Int)] = [:]
+
+    /// The groups without which the gang still runs.
+    var optionalGroups: Set<PodGroupKey> { Set(self.groups.filter { $0.minMember == 0 }.map(\.key)) }
 
     /// Adds the group, its subgroups and their members.
     mutating func add(_ node: GangNode, key: PodGroupKey, parent: PodGroupKey?, _ source: PodGroup.Source) {

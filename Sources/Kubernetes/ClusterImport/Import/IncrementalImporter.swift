@@ -386,6 +386,7 @@ public final class IncrementalImporter {
                 pod.state = imported.state
                 pod.causeOfJob = imported.state.stopCost.sharedCause
                 let claim = conventions.claim(of: wire)
+                pod.peerAnswer = claim == nil ? nil : PeerAnswer(of: wire, self.objects)
                 pod.isLateMember =
                     pod.object == nil && pod.request == nil && claim != nil && conventions.isCreatedAfterLeader(wire)
                 // The start of any other pod should not cost a scheduling cycle.

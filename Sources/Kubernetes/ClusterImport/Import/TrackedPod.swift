@@ -17,6 +17,7 @@ final class TrackedPod {
     /// What a stop together with the other pods of its Job costs, if that is more than its own. A gang's cause replaces it.
     var causeOfJob: StopCost.Cause?
     var gang: TrackedGang?
+    var peerAnswer: PeerAnswer?
     /// See `ClusterChanges.Pod.isLateMember`.
     var isLateMember = false
     /// The ProvisioningRequest for which this is a stand-in.

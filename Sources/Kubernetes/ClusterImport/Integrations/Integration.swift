@@ -31,8 +31,12 @@ struct Integration: Sendable {
     ]
 
     var kinds: [ObjectKind] = []
-    /// What the stop of a pod costs, by its owner as `Kind.group`. The work of any other owner ends.
+    /// Whether the job has a stop left, and what that costs, by the pod's owner as `Kind.group`. The work of any other
+    /// owner ends.
     var stops: [String: StopRule] = [:]
+    /// Which pods stop when one is lost.
+    var peers: PeerRule?
+    /// Which pods must start together.
     var gangs: [GangRule] = []
     var members: MemberRule?
     var topology: TopologyRule?

@@ -6,6 +6,7 @@ extension Integration {
     static let job = Integration(
         kinds: [.job, .cronJob],
         stops: ["Job.batch": { $0.ofJob }],
+        peers: { $0.peersInJob },
         gangs: [
             GangRule(
                 .job, isInferred: true,

@@ -19,6 +19,8 @@ struct JobEvictionRules: Equatable {
     let jobSet: String?
     /// The most pods that run at once.
     let parallelism: Int
+    /// With `restartPolicy: OnFailure`, the work ends once the containers of the present pods have restarted so often.
+    let containerRestartLimit: Int?
 
     /// Nil if `managedBy` names a controller other than the built-in Job controller, because its rules are unknown.
     ///
@@ -30,7 +32,9 @@ struct JobEvictionRules: Equatable {
         self.outcome = outcome
         self.parallelism = min(job.spec.parallelism, job.spec.completions ?? .max)
         self.backoffLimitPerIndex = policy.backoffLimitPerIndex
-        self.isRestartedWhole = set?.restarts(job, failedBy: outcome == .failsJob) ?? false
+        let restartsLeft: Int? = if let set { set.restartsLeft(for: job, failedBy: outcome == .failsJob) } else { 0 }
+        self.isRestartedWhole = restartsLeft != 0
+        self.containerRestartLimit = restartsLeft == 0 ? policy.backoffLimit : nil
         self.jobSet = job.metadata.controller.flatMap { $0.kind == "JobSet" ? $0.name : nil }
         let left: Int? =
             switch outcome {
@@ -40,9 +44,13 @@ struct JobEvictionRules: Equatable {
                 policy.backoffLimit >= Int32.max ? nil : max(0, policy.backoffLimit - job.status.failedCount)
             case .failsJob: 0
             }
+        // Each restart of the JobSet makes up for one loss of all pods.
+        let podCount = self.parallelism
         self.shared = JobRetries(
-            job: job.metadata.name, evictionsLeft: self.isRestartedWhole ? nil : left,
-            lossCount: job.status.succeededCount == 0 ? job.status.failedCount : 0)
+            job: job.metadata.name, index: nil,
+            evictionsLeft: restartsLeft.flatMap { left?.addingSaturated($0.multipliedSaturated(by: podCount)) },
+            inJob: nil, lossCount: job.status.succeededCount == 0 ? job.status.failedCount : 0,
+            earlierLossCount: podCount.multipliedSaturated(by: set?.restartCount ?? 0))
     }
 
     /// Whether a rule of `podFailurePolicy` makes the first eviction final.

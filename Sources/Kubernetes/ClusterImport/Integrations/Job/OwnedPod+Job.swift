@@ -34,4 +34,10 @@ extension OwnedPod {
         }
         return retries.evictionsLeft == 0 || retries.evictionsLeftInJob == 0 ? .noRetries : .noCheckpoints
     }
+
+    var peersInJob: PeerAnswer? {
+        guard self.pod.spec.neverRestarts == false, let retries = self.jobRetries else { return nil }
+        let limit: Int? = if let rules = self.jobRules { rules.containerRestartLimit } else { retries.evictionsLeft }
+        return limit.map(PeerAnswer.exits)
+    }
 }

@@ -7,6 +7,7 @@ extension Integration {
         kinds: ObjectKind.trainingJobs,
         stops: ObjectKind.trainingJobs.reduce(into: [:]) { rules, kind in rules[kind.title] = { $0.ofTrainingJob(kind) }
         },
+        peers: { $0.peersInTrainingJob },
         gangs: [
             GangRule(
                 .kubeflow, isInferred: true, hasFixedSize: true, markers: [.label(TrainingJobKeys.jobName)],

@@ -5,12 +5,12 @@ extension OwnedPod {
     /// By the controllers of kubeflow/trainer v1.9 and of mpi-operator.
     func ofTrainingJob(_ kind: ObjectKind) -> StopCost.Cause {
         let (spec, role) = (self.object(kind)?["spec"], self.role(by: TrainingJobKeys.replicaType))
-        let roles = spec?.members.first { $0.key.hasSuffix("ReplicaSpecs") }?.value.members.map(\.self) ?? []
+        let roles = Self.roles(in: spec)
         // Without the job, the pod shows the policy. It shows `ExitCode` as `Never`.
         let policy =
             spec == nil
             ? self.pod.spec.neverRestarts.map { $0 ? "Never" : "OnFailure" }
-            : roles.first { $0.key.lowercased() == role }?.value["restartPolicy"]?.string
+            : self.restartPolicy(in: spec)
         var remedy: String?
         switch kind {
         case .pyTorchJob, .paddleJob: if policy == "Never" { remedy = "restartPolicy: OnFailure" }
@@ -30,5 +30,24 @@ extension OwnedPod {
             remedy = remedy ?? "a higher runPolicy.backoffLimit"
         }
         return remedy.map { .ownerFails(kind: kind.name, remedy: $0) } ?? .noCheckpoints
+    }
+
+    /// With `ExitCode`, the code 1 of a rank that has lost a peer is final. The workers of MPI and TensorFlow do not exit.
+    var peersInTrainingJob: PeerAnswer? {
+        guard self.pod.metadata.labels[TrainingJobKeys.jobName] != nil,
+            let kind = ObjectKind.trainingJobs.first(where: { $0.name == self.owner.kind }), kind != .mpiJob,
+            kind != .tfJob, let spec = self.object(kind)?["spec"], spec["elasticPolicy"] == nil
+        else { return nil }
+        if self.restartPolicy(in: spec) == "ExitCode" { return .exits(limit: 0) }
+        return spec["runPolicy"]?["backoffLimit"]?.countValue.map(PeerAnswer.exits)
+    }
+
+    private static func roles(in spec: JSONValue?) -> [(key: String, value: JSONValue)] {
+        spec?.members.first { $0.key.hasSuffix("ReplicaSpecs") }?.value.members.map { ($0.key, $0.value) } ?? []
+    }
+
+    private func restartPolicy(in spec: JSONValue?) -> String? {
+        let role = self.role(by: TrainingJobKeys.replicaType)
+        return Self.roles(in: spec).first { $0.key.lowercased() == role }?.value["restartPolicy"]?.string
     }
 }

@@ -9,6 +9,7 @@ extension Integration {
             "RayCluster.ray.io": { $0.ofRayCluster }, "RayJob.ray.io": { $0.ofRayCluster },
             "RayService.ray.io": { _ in .replica },
         ],
+        peers: { $0.pod.metadata.labels[RayKeys.nodeType] == "worker" ? .goesOn : nil },
         gangs: [
             GangRule(
                 .ray, isInferred: true, serves: { $0.metadata.labels[RayKeys.serve] != nil },
