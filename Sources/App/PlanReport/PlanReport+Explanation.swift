@@ -59,6 +59,7 @@ extension PlanReport {
             pod.isTerminating
                 ? "Terminating on \(node). It holds its resources until it has ended"
                 : self.moveText(of: pod.key).map { "Still on \(node). \($0)" } ?? "Already bound to \(node)"
+        case .awaitingMembers where pod.stall?.launchedGang != nil: "Held back until its workers have nodes"
         case .awaitingMembers: "Held back for a moment, because further members of its gang are being created"
         case .gatedElsewhere(let gate):
             "Not planned: it waits for the scheduling gate \(gate), which Berth does not remove"

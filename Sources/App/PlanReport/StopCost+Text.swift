@@ -36,6 +36,7 @@ extension StopCost {
         case .noCheckpoints: "\(pod) gets a successor, but has no valid berth.dev/checkpoint-every"
         case .mayTrain: "its StatefulSet has no readiness or startup probe, so it may be a training job"
         case .session: "\(pod) is a notebook or the head of a Ray cluster, and what runs in it is lost"
+        case .ungatedLauncher: "its launcher has no gate, and uses up its retries while the workers wait"
         case .unknownOwner(let kind): "Berth does not know whether its \(kind.prefix(80)) replaces \(pod)"
         case .noController: "\(pod) has no controller"
         case .noRetries where self.cause == self.ownCause: "its Job has no retry left, and fails"
@@ -52,6 +53,7 @@ extension StopCost {
         case .noCheckpoints: "if the program resumes from checkpoints, \(annotate) \(Self.checkpointLine)"
         case .mayTrain: "give a service a readinessProbe; if a job resumes, \(annotate) \(Self.checkpointLine)"
         case .session: "if that does no harm, \(annotate) \(Self.safeToEvictLine)"
+        case .ungatedLauncher: "give the launcher's template the same scheduling gate as the workers"
         case .unknownOwner: "if it does and the program resumes, \(annotate) \(Self.checkpointLine)"
         case .noController: "run it as a Job with retries"
         case .noRetries where self.cause == self.ownCause:

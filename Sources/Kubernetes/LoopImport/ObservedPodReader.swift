@@ -25,6 +25,11 @@ package struct ObservedPodReader {
         if state.node == nil, let name = object.value["spec"]?["schedulingGroup"]?["podGroupName"]?.string {
             pod.schedulingGroup = PodGroupKey(namespace: state.key.namespace, name: name)
         }
+        if let group = state.launchedGroup {
+            let ready = object.value["status"]?["conditions"]?.elements.first { $0["type"]?.string == "Ready" }
+            let least = ready?["status"]?.string == "True" ? 3 : 1
+            pod.launcher = Launcher(of: group, isFailing: object.containerRestartCount >= least)
+        }
         pod.followsMove = annotations?[PlacementMarks.followsMove] != nil
         pod.wasEvicted = state.isTerminating && Self.hasEvictionCondition(object.value)
         let answer = annotations?[Self.interruptionAnnotation] ?? annotations?[Self.formerInterruptionAnnotation]

@@ -20,6 +20,7 @@ is-gang-member: >-
 # Such a pod has only one possible node, and often is what makes the node's GPUs usable.
 is-not-of-a-daemon-set: >-
   !has(object.metadata.ownerReferences) || !object.metadata.ownerReferences.exists(owner, owner.kind == 'DaemonSet')
+# A launcher counts too: it would use up its retries while its workers wait.
 asks-for-a-gpu: >-
   has(object.spec.resourceClaims) ||
   (object.spec.containers + (has(object.spec.initContainers) ? object.spec.initContainers : [])).exists(container,
@@ -27,6 +28,8 @@ asks-for-a-gpu: >-
   (name.matches('(?i)/.*(gpu|mig-|neuron|[nt]pu([^t]|$)|gaudi|xpu|i915|ascend|mlu|dcu|gcu|qaic|directx)')
   || name.matches('^([gn]pu[.]intel[.]com/|furiosa[.]ai/|rebellions[.]ai/|tenstorrent[.]com/|amd[.]com/[cs]px_)'))
   && quantity(container.resources.limits[name]).isGreaterThan(quantity('0'))))
+  || (has(object.metadata.labels) && ['training.kubeflow.org/job-role', 'training.kubeflow.org/replica-type',
+  'jobset.sigs.k8s.io/replicatedjob-name'].exists(key, key in object.metadata.labels && object.metadata.labels[key] == 'launcher'))
 is-free-and-not-held: >-
   !has(object.spec.nodeName) && !(has(object.spec.schedulingGates)
   && object.spec.schedulingGates.exists(gate, gate.name == 'PLACEMENT_GATE'))

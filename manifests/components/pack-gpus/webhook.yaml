@@ -38,6 +38,8 @@ webhooks:
           (name.matches('(?i)/.*(gpu|mig-|neuron|[nt]pu([^t]|$)|gaudi|xpu|i915|ascend|mlu|dcu|gcu|qaic|directx)')
           || name.matches('^([gn]pu[.]intel[.]com/|furiosa[.]ai/|rebellions[.]ai/|tenstorrent[.]com/|amd[.]com/[cs]px_)'))
           && quantity(container.resources.limits[name]).isGreaterThan(quantity('0'))))
+          || (has(object.metadata.labels) && ['training.kubeflow.org/job-role', 'training.kubeflow.org/replica-type',
+          'jobset.sigs.k8s.io/replicatedjob-name'].exists(key, key in object.metadata.labels && object.metadata.labels[key] == 'launcher'))
       - name: is-free-and-not-held
         expression: >-
           !has(object.spec.nodeName) && !(has(object.spec.schedulingGates)

@@ -48,6 +48,7 @@ extension ControlLoop {
         facts.bookings = self.extenderBookings.confirmed
         facts.pods.formUnion(facts.bookings.byPod.keys)
         facts.delayedPods = self.spreadWaits.review(view)
+        if !self.cluster.launchers.isEmpty { facts.delayedPods.formUnion(view.waitingLaunchers) }
         facts.pods.formUnion(facts.delayedPods)
         facts.lostReplicas = self.lostReplicas.review(view)
         facts.pods.formUnion(facts.lostReplicas.keys)

@@ -41,6 +41,7 @@ public struct ObservedPod: Hashable, Sendable {
         var isRecreated: Bool
         var followsMove = false
         var boxedSchedulingGroup: SharedStorage<PodGroupKey>?
+        var boxedLauncher: SharedStorage<Launcher>?
         var wasEvicted = false
         var restartsWithGang = false
         var standInOwner: StandInOwner?
@@ -53,6 +54,11 @@ public struct ObservedPod: Hashable, Sendable {
     private var storage: SharedStorage<Fields>
 
     private mutating func ownStorage() -> SharedStorage<Fields> { SharedStorage.own(&self.storage) }
+
+    package var launcher: Launcher? {
+        get { self.storage.fields.boxedLauncher?.fields }
+        set { self.ownStorage().fields.boxedLauncher = newValue.map(SharedStorage.init) }
+    }
 
     public var state: PodState {
         get { self.storage.fields.state }

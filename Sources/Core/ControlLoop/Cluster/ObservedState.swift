@@ -33,6 +33,7 @@ struct ObservedState: Sendable {
     /// Pods that another scheduler may bind to any node at any moment.
     private(set) var rivals: Set<PodKey> = []
     private(set) var rivalsThatCannotReserve: Set<PodKey> = []
+    private(set) var launchers: Set<PodKey> = []
     /// Pods that are stalled, or that their controlling pod may be waiting for.
     private(set) var stalledOrAwaited: Set<PodKey> = []
 
@@ -108,6 +109,11 @@ struct ObservedState: Sendable {
         self.podsByNode.move(key, from: old?.state.node ?? old?.pinnedNode, to: new?.state.node ?? new?.pinnedNode)
         self.podsByGroup.move(key, from: old?.state.group, to: new?.state.group)
         self.podsByService.move(key, from: old?.replica?.service, to: new?.replica?.service)
+        if new?.launcher != nil {
+            self.launchers.insert(key)
+        } else if old?.launcher != nil {
+            self.launchers.remove(key)
+        }
         let waiting = new?.state.node == nil ? new : nil
         if waiting?.state.nominatedNode != nil { self.nominees.insert(key) } else { self.nominees.remove(key) }
         if waiting?.isRival == true { self.rivals.insert(key) } else { self.rivals.remove(key) }

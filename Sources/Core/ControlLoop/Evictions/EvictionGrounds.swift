@@ -42,10 +42,10 @@ struct EvictionGrounds {
         case .pinnedToLostNode(let node): return nodes.allSatisfy { $0 == nil } && self.view.nodes[node] == nil
         case .pinnedWithoutRoom: return nodes.allSatisfy { $0 == nil }
         case .gangIncomplete(let gang), .gangBroken(let gang):
-            let members = self.boundMembers(of: gang)
+            let members = self.view.boundMembers(of: gang)
             return members.isEmpty
                 || !GangStatus(self.view.gangs.groups(of: gang), members: members).incompleteTopGroups.isEmpty
-        case .notStarted(let gang): return self.boundMembers(of: gang).contains { $0.stall?.isBeforeStart == true }
+        case .notStarted(let gang): return self.view.boundMembers(of: gang).contains { $0.stall?.isBeforeStart == true }
         case .preempted(let holder), .overran(let holder):
             // Berth does not keep the nominations of single pods that kube-scheduler places.
             return self.holds.nominations[holder] != nil
@@ -76,9 +76,4 @@ struct EvictionGrounds {
         return held.allSatisfy { $1 > 1000 * policy.guarantees[$0, default: 0] }
     }
 
-    /// The members that are bound to an existing node and not terminating, including those that Berth is about to evict.
-    private func boundMembers(of gang: PodGroupKey) -> [PodState] {
-        self.view.gangs.groups(of: gang).flatMap { self.view.cluster.members(of: $0.key) }.map(\.state)
-            .filter { $0.node.flatMap { self.view.nodes[$0] } != nil && !$0.isTerminating }
-    }
 }

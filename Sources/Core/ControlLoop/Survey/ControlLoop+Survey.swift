@@ -90,6 +90,7 @@ private struct Draft {
         // 1. Free the capacity that is held without use.
         self.add(self.loop.recovery.survey(plan, snapshot, isNews: isNews, self.view))
         self.add(self.loop.startTimeouts.survey(self.view))
+        self.add(self.view.surveyLaunchers())
         self.add(Borrowers.survey(plan, self.view))
         guard self.loop.managesNodes else {
             self.loop.recovery.noteGangsOnTheirWay(nil)

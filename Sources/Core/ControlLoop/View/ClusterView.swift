@@ -58,6 +58,12 @@ struct ClusterView: PodLocations {
         .sorted { $0.state.key < $1.state.key }
     }
 
+    /// The members that are bound to an existing node and not terminating, including those that Berth is about to evict.
+    func boundMembers(of gang: PodGroupKey) -> [PodState] {
+        self.gangs.groups(of: gang).flatMap { self.cluster.members(of: $0.key) }.map(\.state)
+            .filter { $0.node.flatMap { self.nodes[$0] } != nil && !$0.isTerminating }
+    }
+
     // MARK: Bought nodes
 
     /// The claim that contains the node's machine; nil if Berth does not own the machine.

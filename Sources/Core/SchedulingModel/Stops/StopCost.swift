@@ -28,6 +28,8 @@ package struct StopCost: Hashable, Sendable {
         case mayTrain
         /// A notebook or the head of a Ray cluster: the pod is replaced, but not what ran in it.
         case session
+        /// The job's launcher has no gate, so it uses up its retries while the workers wait.
+        case ungatedLauncher
         indirect case unknownOwner(kind: String)
         case noController
         /// The pod's Job has too few retries left.
@@ -40,7 +42,7 @@ package struct StopCost: Hashable, Sendable {
             case .replica: .serves
             case .unstated, .checkpoints, .safeToEvict, .lostWorkHours: .resumes
             case .noCheckpoints, .mayTrain: .repeats
-            case .session, .unknownOwner, .noController, .noRetries, .ownerFails: .ends
+            case .session, .ungatedLauncher, .unknownOwner, .noController, .noRetries, .ownerFails: .ends
             }
         }
 
@@ -49,7 +51,7 @@ package struct StopCost: Hashable, Sendable {
             switch self {
             case .noController, .noRetries, .ownerFails: true
             case .unstated, .replica, .checkpoints, .safeToEvict, .lostWorkHours, .noCheckpoints, .mayTrain, .session,
-                .unknownOwner:
+                .ungatedLauncher, .unknownOwner:
                 false
             }
         }

@@ -47,7 +47,9 @@ struct GangTreeBuilder {
         root.serves = rule?.serves(member) ?? false || member.metadata.controller?.kind == "ReplicaSet"
         root.hasFixedSize = rule?.hasFixedSize ?? false
         let isAlone = root.children.isEmpty && root.members.count == 1 && root.minMember <= 1
-        guard !(isAlone && self.identity.source.isInferred) || root.isBoundToDomain else { return nil }
+        // A launcher waits for the gang of its workers, even if there is only one.
+        let isAwaited = member.metadata.controller?.kind == "MPIJob"
+        guard !(isAlone && self.identity.source.isInferred) || root.isBoundToDomain || isAwaited else { return nil }
         return root
     }
 

@@ -123,11 +123,13 @@ extension IncrementalImporter {
             }
     }
 
-    /// The members of an elastic gang outlive a peer.
+    /// The members of an elastic gang outlive a peer, and so do the workers of a launcher.
     private func peerLoss(in gang: TrackedGang) -> StopCost.PeerLoss {
         guard let root = gang.root, gang.members.contains(where: { $0.peerAnswer != nil }) else { return .restarts }
         let members = gang.members.filter { $0.state?.isTerminating == false }
-        guard members.count <= root.podMinimum else { return .restarts }
+        guard members.count <= root.podMinimum, !members.contains(where: { $0.wire?.isLauncher == true }) else {
+            return .restarts
+        }
         return StopCost.PeerLoss(among: members, mayBeShards: self.mayBeShards(gang))
     }
 

@@ -337,12 +337,21 @@ public final class IncrementalImporter {
     private func countPods() {
         for pod in self.stalePods {
             self.countClaims(of: pod)
+            self.countLauncher(pod)
             guard pod.isPresent != pod.isCounted else { continue }
             pod.isCounted = pod.isPresent
             if self.objects.countPod(in: pod.key.namespace, by: pod.isPresent ? 1 : -1) {
                 self.markDependentsStale(of: Dependency(ObjectKind.namespace))
             }
         }
+    }
+
+    private func countLauncher(_ pod: TrackedPod) {
+        let job =
+            pod.wire?.isUngatedLauncher(gate: self.configuration.placementGate) == true ? pod.wire?.launchedJob : nil
+        guard job != pod.countedLaunch else { return }
+        self.objects.moveUngatedLauncher(pod.key.name, from: exchange(&pod.countedLaunch, with: job), to: job)
+            .forEach(self.markDependentsStale)
     }
 
     /// Updates the number of pods that use each of this pod's PersistentVolumeClaims. A volume is counted differently

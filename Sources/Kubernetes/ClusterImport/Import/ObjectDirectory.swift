@@ -35,6 +35,7 @@ final class ObjectDirectory {
     private var entries: [ObjectKind: [String: [String: Entry]]] = [:]
     private var nodes: [String: ImportedNode] = [:]
     private var nodeCountByResource: [ResourceName: Int] = [:]
+    private var ungatedLaunchersByJob: [PodGroupKey: Set<String>] = [:]
     private var cardsByNode: [String: [RegisteredDevice]] = [:]
     private var cordonedCardsByNode: [String: [RegisteredDevice]] = [:]
     private var knownOffers = DeviceOffers.Summary()
@@ -102,6 +103,19 @@ final class ObjectDirectory {
         self.note(JobEvictionIndex.dependency(key))
         return self.jobs.rules(of: key, self)
     }
+
+    func hasUngatedLauncher(_ job: PodGroupKey) -> Bool {
+        self.note(Self.launcher(of: job))
+        return self.ungatedLaunchersByJob[job] != nil
+    }
+
+    /// - Returns: The dependencies that may have changed.
+    func moveUngatedLauncher(_ name: String, from old: PodGroupKey?, to new: PodGroupKey?) -> [Dependency] {
+        self.ungatedLaunchersByJob.move(name, from: old, to: new)
+        return [old, new].compactMap { $0.map(Self.launcher) }
+    }
+
+    private static func launcher(of job: PodGroupKey) -> Dependency { Dependency("the launcher of \(job)") }
 
     func runTime(ofControllersOf pod: Pod) -> RunTime { self.runTimes.runTime(ofControllersOf: pod, note: self.note) }
 

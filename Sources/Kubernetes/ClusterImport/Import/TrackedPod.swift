@@ -28,6 +28,8 @@ final class TrackedPod {
     var dependencies: [Dependency] = []
     /// The volume claims of which this pod is counted as a user.
     var countedClaims: [String] = []
+    /// The job for which this pod is counted as a launcher without a gate.
+    var countedLaunch: PodGroupKey?
     /// Whether the pod is included in its namespace's pod count.
     var isCounted = false
     var isStale = false

@@ -2,11 +2,11 @@ import KubernetesAPI
 import SchedulingModel
 
 extension GangConventions {
-    /// An MPI launcher without accelerators is placed on its own: the gang does not wait for it, and it does not count
-    /// towards the minimum.
+    /// An MPI launcher without accelerators is no member: it may be created only after the workers, and needs no place
+    /// in their topology domain. The control loop lets it wait for them.
     func trainingJobClaim(_ pod: Pod) -> GangClaim? {
         let labels = pod.metadata.labels
-        guard let name = labels[TrainingJobKeys.jobName]?.nonEmpty, !pod.isIdleLauncher else { return nil }
+        guard let name = labels[TrainingJobKeys.jobName]?.nonEmpty, pod.launchedGang == nil else { return nil }
         return GangClaim(
             identity: pod.identity(.kubeflow, name, labels[TrainingJobKeys.operatorName] ?? ""))
     }
@@ -37,23 +37,6 @@ extension TrainingJob {
     fileprivate var idleLauncherCount: Int {
         self.replicas.filter { $0.isLauncher && !$0.template.spec.requestsAccelerator }
             .reduce(0) { $0.addingSaturated($1.count) }
-    }
-}
-
-extension Pod {
-    /// For an MPI launcher without accelerators, the gang of its workers. Nil for other pods.
-    var launchedGang: PodGroupKey? {
-        guard let name = self.metadata.labels[TrainingJobKeys.jobName]?.nonEmpty, self.isIdleLauncher else {
-            return nil
-        }
-        return PodGroupKey(namespace: self.metadata.planNamespace, name: name)
-    }
-
-    fileprivate var isIdleLauncher: Bool {
-        let labels = self.metadata.labels
-        let isLauncher =
-            labels[TrainingJobKeys.jobRole] == "launcher" || labels[TrainingJobKeys.replicaType] == "launcher"
-        return isLauncher && !self.requestsAccelerator
     }
 }
 

@@ -26,7 +26,8 @@ extension OwnedPod {
         // The restart of each member counts, and in an MPIJob that of the launcher.
         let restarts =
             kind == .mpiJob ? 1 : roles.reduce(0) { $0.addingSaturated($1.value["replicas"]?.countValue ?? 1) }
-        if spec?["runPolicy"]?["backoffLimit"]?.countValue ?? .max < restarts {
+        let left = kind == .mpiJob ? self.launcherRules?.evictionsOfNewJob : nil
+        if left ?? spec?["runPolicy"]?["backoffLimit"]?.countValue ?? .max < restarts {
             remedy = remedy ?? "a higher runPolicy.backoffLimit"
         }
         return remedy.map { .ownerFails(kind: kind.name, remedy: $0) } ?? .noCheckpoints
@@ -40,6 +41,18 @@ extension OwnedPod {
         else { return nil }
         if self.restartPolicy(in: spec) == "ExitCode" { return .exits(limit: 0) }
         return spec["runPolicy"]?["backoffLimit"]?.countValue.map(PeerAnswer.exits)
+    }
+
+    /// Whether the pod's launcher has no gate, and too few retries to outlast some hours without its workers.
+    var failsByWaiting: Bool {
+        self.pod.launchedJob.map(self.objects.hasUngatedLauncher) == true
+            && self.launcherRules?.containerRestartLimit ?? 0 < 100
+    }
+
+    private var launcherRules: JobEvictionRules? {
+        self.pod.launchedJob.flatMap {
+            self.objects.evictionRules(ofJob: PodGroupKey(namespace: $0.namespace, name: "\($0.name)-launcher"))
+        }
     }
 
     private static func roles(in spec: JSONValue?) -> [(key: String, value: JSONValue)] {
