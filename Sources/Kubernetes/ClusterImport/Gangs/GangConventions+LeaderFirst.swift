@@ -4,7 +4,7 @@ import SchedulingModel
 extension GangConventions {
     /// Whether the pod's controller creates it only after the leader of its gang has a node.
     func isCreatedAfterLeader(_ pod: Pod) -> Bool {
-        self.isJobSetFollower(pod) || self.isLateWorker(pod)
+        self.isJobSetFollower(pod) || self.isLateWorker(pod) || self.sharedGang(of: pod)?.isLate == true
     }
 
     /// JobSet's webhook refuses the other pods of a Job with exclusive placement until the pod with index 0 has a node.

@@ -14,6 +14,8 @@ struct GangNode {
     var countsFinished = true
     /// If false, `minMember` is the number of members in the input.
     var isMinimumDeclared = true
+    /// As in `GangDeclaration`.
+    var hasSeparateTopologies = false
     /// As in `PodGroup`.
     var serves = false
     var hasFixedSize = false

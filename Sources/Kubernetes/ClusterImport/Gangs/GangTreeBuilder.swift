@@ -31,9 +31,11 @@ struct GangTreeBuilder {
         let owners = Set(entries.filter { !$0.pod.isTerminal }.map(\.pod.metadata.controller))
         let entries = entries.filter { !$0.pod.isTerminal || owners.contains($0.pod.metadata.controller) }
         guard !entries.isEmpty, var root = self.node(named: self.identity.name, path: [], entries) else { return nil }
-        root.addWishes(self.conventions.topology)
-        root.requireWiderLevels(self.conventions.catalog.declared, self.conventions.topology)
-        root.bindComputeDomains(self.conventions, areIndependent: self.identity.source == .computeDomain)
+        if root.hasSeparateTopologies {
+            for index in root.children.indices { self.addTopology(to: &root.children[index]) }
+        } else {
+            self.addTopology(to: &root)
+        }
         self.nodeCountsByDomain = root.nodeCountsByDomain
         root.leaveOutFinished()
         if root.isFinished { return nil }
@@ -51,6 +53,12 @@ struct GangTreeBuilder {
         let isAwaited = member.metadata.controller?.kind == "MPIJob"
         guard !(isAlone && self.identity.source.isInferred) || root.isBoundToDomain || isAwaited else { return nil }
         return root
+    }
+
+    private func addTopology(to node: inout GangNode) {
+        node.addWishes(self.conventions.topology)
+        node.requireWiderLevels(self.conventions.catalog.declared, self.conventions.topology)
+        node.bindComputeDomains(self.conventions, areIndependent: self.identity.source == .computeDomain)
     }
 
     private mutating func node(named name: String, path: [String], _ entries: [Entry]) -> GangNode? {
@@ -71,6 +79,7 @@ struct GangTreeBuilder {
             exclusiveAxis: declaration.exclusiveAxis, problem: declaration.problem.map { GangProblem($0) },
             countsFinished: declaration.countsFinished)
         node.isEvictedWhole = declaration.isEvictedWhole
+        node.hasSeparateTopologies = declaration.hasSeparateTopologies
         guard parts.isEmpty else {
             for (part, entries) in parts {
                 if let child = self.node(named: part, path: path + [part], entries) { node.children.append(child) }

@@ -50,7 +50,7 @@ extension IncrementalImporter {
     private func importGang(_ gang: TrackedGang, _ conventions: GangConventions) {
         gang.isStale = false
         if gang.members.isEmpty { self.gangs[gang.identity] = nil }
-        let members = gang.members.sorted { $0.key < $1.key }.compactMap { member in
+        let members = self.expectedMembers(of: gang).sorted { $0.key < $1.key }.compactMap { member in
             member.wire.map { GangTreeBuilder.Entry(pod: $0, path: member.path[...]) }
         }
         var builder = GangTreeBuilder(conventions: conventions, identity: gang.identity)
@@ -67,6 +67,18 @@ extension IncrementalImporter {
         self.computeDomainUse.count(gang, 1)
         let notes = root != nil && gang.hasDemand ? builder.notes : []
         self.setFindings(notes.compactMap(self.finding), about: gang.identity)
+    }
+
+    /// Berth keeps no capacity for late members beside pods that kube-scheduler places. A JobSet's later Jobs are then
+    /// left out until they have a pod, or the earlier ones would wait for ever.
+    private func expectedMembers(of gang: TrackedGang) -> [TrackedPod] {
+        guard gang.identity.source == .jobSet, gang.members.contains(where: \.isLateMember),
+            gang.members.contains(where: {
+                $0.object != nil && $0.wire?.waitsForBerth(gate: self.configuration.placementGate) == false
+            })
+        else { return gang.members }
+        let begun = Set(gang.members.filter { !$0.isLateMember }.map(\.path))
+        return gang.members.filter { begun.contains($0.path) }
     }
 
     /// A pod may arrive before the workload that states its run time, and may outlast it.

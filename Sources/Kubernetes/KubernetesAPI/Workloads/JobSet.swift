@@ -6,6 +6,9 @@ public struct JobSet: Hashable, Sendable, ObjectReadable {
         /// 1 by default.
         public var replicas: Int
         public var template: JobTemplateSpec
+        /// The replicated Jobs that must be ready, and those that must be complete, before this one is created.
+        package let awaitedReady: [String]
+        package let awaitedComplete: [String]
 
         public init?(reading fields: ObjectReader) {
             let errorsBefore = fields.errorCount
@@ -18,6 +21,14 @@ public struct JobSet: Hashable, Sendable, ObjectReadable {
             self.groupName = fields.string("groupName").flatMap { $0.isEmpty ? nil : $0 } ?? "default"
             self.replicas = replicas ?? 1
             self.template = template
+            func awaited(_ status: String) -> [String] {
+                fields.value["dependsOn"]?.elements.compactMap {
+                    $0["status"]?.string == status ? $0["name"]?.string : nil
+                }
+                    ?? []
+            }
+            self.awaitedReady = awaited("Ready")
+            self.awaitedComplete = awaited("Complete")
         }
     }
 
@@ -29,11 +40,14 @@ public struct JobSet: Hashable, Sendable, ObjectReadable {
     public var failurePolicy: JobSetFailurePolicy?
     /// The number of restarts that count towards `maxRestarts`.
     public var restartCount: Int
+    /// Whether each replicated Job is created only when the one before it is ready.
+    package let startsInOrder: Bool
 
     public init?(reading fields: ObjectReader) {
         guard let metadata = fields.namedMetadata(), let spec = fields.requiredObject("spec") else { return nil }
         self.metadata = metadata
         self.replicatedJobs = spec.objects("replicatedJobs", as: ReplicatedJob.self)
+        self.startsInOrder = spec.value["startupPolicy"]?["startupPolicyOrder"]?.string == "InOrder"
         self.isSuspended = spec.boolean("suspend") ?? false
         self.isFinished = fields.hasTrueCondition(["Completed", "Failed"])
         self.failurePolicy = spec.object("failurePolicy", as: JobSetFailurePolicy.self)

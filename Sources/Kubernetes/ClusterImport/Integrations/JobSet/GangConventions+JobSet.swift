@@ -2,8 +2,7 @@ import KubernetesAPI
 import SchedulingModel
 
 extension GangConventions {
-    /// Each Job of the set is a gang. The whole set cannot be one, because some Jobs may only be created once others
-    /// run.
+    /// The Jobs that run together are the subgroups of one gang. Any other Job is a gang of its own.
     func jobSetClaim(_ pod: Pod) -> GangClaim? {
         guard let set = pod.metadata.labels[JobSetKeys.jobSetName], let name = pod.jobName else { return nil }
         // Jobs in the same Kueue pod set group share one domain, so they start together.
@@ -18,11 +17,27 @@ extension GangConventions {
         {
             return GangClaim(identity: pod.identity(.jobSet, "\(set)-\(template)"), path: [name])
         }
-        return GangClaim(identity: pod.identity(.jobSet, name))
+        guard let shared = self.sharedGang(of: pod)?.name ?? pod.metadata.annotations[JobSetKeys.sharedGang] else {
+            return GangClaim(identity: pod.identity(.jobSet, name))
+        }
+        return GangClaim(identity: pod.identity(.jobSet, shared, JobSetKeys.sharedGang), path: [name])
+    }
+
+    func sharedGang(of pod: Pod) -> JobSet.SharedGang? {
+        let labels = pod.metadata.labels
+        guard let set = labels[JobSetKeys.jobSetName], let job = labels[JobSetKeys.replicatedJobName] else {
+            return nil
+        }
+        return self.catalog.objects.traits(of: ObjectKey(.jobSet, pod.metadata.planNamespace, set))?.sharedGangs[job]
     }
 
     func jobSet(_ group: GangGroup) -> GangDeclaration {
-        if group.childCount > 0 { return GangDeclaration() }
+        let isShared = group.identity.discriminator == JobSetKeys.sharedGang
+        guard group.childCount == 0 else {
+            // A launcher with accelerators is one of the workers' ranks.
+            let hasOneWorld = group.members.contains { $0.isLauncher && $0.requestsAccelerator }
+            return GangDeclaration(hasSeparateTopologies: isShared && !hasOneWorld)
+        }
         let job = PodGroupKey(namespace: group.identity.namespace, name: group.path.last ?? group.identity.name)
         let labels = group.members.first?.metadata.labels ?? [:]
         let set = labels[JobSetKeys.jobSetName].flatMap {
@@ -32,7 +47,7 @@ extension GangConventions {
         let size =
             self.catalog.jobs[job]?.gangSize
             ?? replicated.map { min($0.template.spec.parallelism, $0.template.spec.completions ?? .max) }
-        var declaration = GangDeclaration(minMember: size, desiredMembers: size, isGang: size != 1)
+        var declaration = GangDeclaration(minMember: size, desiredMembers: size, isGang: size != 1 || isShared)
         let spec = self.catalog.jobs[job]?.spec ?? replicated?.template.spec
         if group.path.isEmpty, self.areIndependent(group.members, of: spec) { declaration.isGang = false }
         declaration.countsFinished = self.catalog.jobs[job] == nil

@@ -40,4 +40,5 @@ enum JobSetKeys {
     static let noSchedule = "alpha.jobset.sigs.k8s.io/no-schedule"
     /// Only on the planned pods of a JobSet that a TrainJob has yet to create. No real annotation has a parenthesis.
     static let evictionsLeft = "(evictions left)"
+    static let sharedGang = "(shared gang)"
 }

@@ -10,6 +10,7 @@ extension WorkloadExpander {
         }
         guard self.admits(podCount, of: workload, field: "spec.replicatedJobs") else { return }
         let isInInput = self.objects.entry(.jobSet, workload.namespace, workload.name) != nil
+        let sharedGangs = isInInput ? [:] : set.sharedGangs
         var globalIndex = 0
         for replicated in set.replicatedJobs {
             for index in 0..<replicated.replicas {
@@ -17,6 +18,7 @@ extension WorkloadExpander {
                 if !isInInput {
                     job.spec.template.metadata.annotations[JobSetKeys.evictionsLeft] =
                         set.evictionsLeft(of: replicated).map(String.init) ?? "any"
+                    job.spec.template.metadata.annotations[JobSetKeys.sharedGang] = sharedGangs[replicated.name]?.name
                 }
                 let id = WorkloadID(namespace: workload.namespace, kind: "Job", name: job.metadata.name)
                 if !self.workloads.contains(id) {

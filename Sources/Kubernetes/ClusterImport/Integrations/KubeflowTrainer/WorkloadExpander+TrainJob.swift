@@ -16,7 +16,7 @@ extension WorkloadExpander {
                 expected: "the \(kind.name) \(job.runtimeName) in the input (kubectl get \(kind.plural) -o yaml)")
         }
         self.expand(
-            .jobSet, version: "v1alpha2", named: workload.name, spec: job.jobSetSpec(runtime.spec, name: workload.name),
+            .jobSet, version: "v1alpha2", named: workload.name, spec: job.jobSetSpec(runtime.spec),
             createdBy: workload)
     }
 }
@@ -43,14 +43,14 @@ private struct TrainJob: ObjectReadable {
 
     private static let podTemplate = ["template", "spec", "template"]
 
-    func jobSetSpec(_ runtime: JSONTree, name: String) -> JSONTree {
+    func jobSetSpec(_ runtime: JSONTree) -> JSONTree {
         var template = runtime["template"] ?? [:]
         for patch in self.spec["runtimePatches"]?.elements ?? [] {
             template.mergeByName(patch[path: ["trainingRuntimeSpec", "template"]])
         }
         var spec = template["spec"] ?? [:]
         let jobs = spec["replicatedJobs"]?.elements ?? []
-        spec["replicatedJobs"] = .array(jobs.map { self.sized(self.overridden($0), runtime["mlPolicy"], gang: name) })
+        spec["replicatedJobs"] = .array(jobs.map { self.sized(self.overridden($0), runtime["mlPolicy"]) })
         return spec
     }
 
@@ -70,7 +70,7 @@ private struct TrainJob: ObjectReadable {
 
     /// The job with the TrainJob's number of nodes and their resources, if it trains. With MPI, the job that is labelled
     /// as the trainer is the launcher, and the job `node` has the nodes.
-    private func sized(_ job: JSONTree, _ policy: JSONTree?, gang: String) -> JSONTree {
+    private func sized(_ job: JSONTree, _ policy: JSONTree?) -> JSONTree {
         let step = job[path: ["template", "metadata", "labels", "trainer.kubeflow.org/trainjob-ancestor-step"]]
         var count = self.nodeCount ?? policy?["numNodes"]?.countValue ?? 1
         var job = job
@@ -79,7 +79,6 @@ private struct TrainJob: ObjectReadable {
             guard job["name"] == "node" || step == "trainer" && launcherIsNode else { return job }
             if launcherIsNode {
                 count = job["name"] == "node" ? max(count - 1, 1) : 1
-                job[path: Self.podTemplate + ["metadata", "annotations", BerthKeys.podGroup]] = .string(gang)
             }
         } else if step != "trainer" {
             return job

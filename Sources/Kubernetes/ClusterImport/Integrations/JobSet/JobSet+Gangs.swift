@@ -1,0 +1,43 @@
+import KubernetesAPI
+
+extension JobSet {
+    /// A gang of several Jobs, as one of them sees it.
+    struct SharedGang: Equatable {
+        let name: String
+        /// Whether the Job is created only after other pods are ready.
+        let isLate: Bool
+    }
+
+    /// The gangs of the Jobs that run together, by replicated Job. Jobs run together if they wait for equally many
+    /// rounds of other Jobs to complete. A Job that runs alone is left out.
+    var sharedGangs: [String: SharedGang] {
+        var rounds: [String: Int] = [:]
+        // A Job may depend only on earlier ones.
+        for job in self.replicatedJobs {
+            let awaited: [Int] =
+                job.awaitedReady.map { rounds[$0] ?? 0 } + job.awaitedComplete.map { (rounds[$0] ?? 0) + 1 }
+            rounds[job.name] = awaited.max() ?? 0
+        }
+        let jobsByRound = Dictionary(grouping: self.replicatedJobs.filter(\.joinsOthers)) { rounds[$0.name] ?? 0 }
+        var gangs: [String: SharedGang] = [:]
+        for (_, jobs) in jobsByRound.sorted(by: { $0.key < $1.key }) where jobs.count > 1 || jobs[0].replicas > 1 {
+            let name: String = gangs.isEmpty ? self.metadata.name : "\(self.metadata.name)-\(jobs[0].name)"
+            for (index, job) in jobs.enumerated() {
+                let waits: Bool =
+                    self.startsInOrder || job.awaitedReady != jobs[0].awaitedReady
+                    || job.awaitedComplete != jobs[0].awaitedComplete
+                gangs[job.name] = SharedGang(name: name, isLate: index > 0 && waits)
+            }
+        }
+        return gangs
+    }
+}
+
+extension JobSet.ReplicatedJob {
+    /// False for Jobs that hold no accelerators while they wait, that run tasks, or whose pods state a minimum of their own.
+    fileprivate var joinsOthers: Bool {
+        let pod: PodTemplateSpec = self.template.spec.template
+        return self.replicas > 0 && (pod.spec.requestsAccelerator || self.name == "launcher")
+            && !self.template.spec.runsTasks && pod.metadata.annotations[BerthKeys.minMember] == nil
+    }
+}
