@@ -30,6 +30,7 @@ package struct ObservedPodReader {
             let least = ready?["status"]?.string == "True" ? 3 : 1
             pod.launcher = Launcher(of: group, isFailing: object.containerRestartCount >= least)
         }
+        pod.graceSeconds = UInt16(clamping: object.value["spec"]?["terminationGracePeriodSeconds"]?.integer ?? 0)
         pod.followsMove = annotations?[PlacementMarks.followsMove] != nil
         pod.wasEvicted = state.isTerminating && Self.hasEvictionCondition(object.value)
         let answer = annotations?[Self.interruptionAnnotation] ?? annotations?[Self.formerInterruptionAnnotation]

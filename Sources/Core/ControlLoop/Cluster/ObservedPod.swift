@@ -43,6 +43,7 @@ public struct ObservedPod: Hashable, Sendable {
         var boxedSchedulingGroup: SharedStorage<PodGroupKey>?
         var boxedLauncher: SharedStorage<Launcher>?
         var wasEvicted = false
+        var graceSeconds: UInt16 = 0
         var restartsWithGang = false
         var standInOwner: StandInOwner?
         var terminatesBySeconds: Int64?
@@ -54,6 +55,12 @@ public struct ObservedPod: Hashable, Sendable {
     private var storage: SharedStorage<Fields>
 
     private mutating func ownStorage() -> SharedStorage<Fields> { SharedStorage.own(&self.storage) }
+
+    /// `terminationGracePeriodSeconds`; 0 if unknown.
+    package var graceSeconds: UInt16 {
+        get { self.storage.fields.graceSeconds }
+        set { self.ownStorage().fields.graceSeconds = newValue }
+    }
 
     package var launcher: Launcher? {
         get { self.storage.fields.boxedLauncher?.fields }

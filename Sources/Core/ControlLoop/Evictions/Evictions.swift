@@ -195,9 +195,12 @@ struct Evictions: Sendable {
     mutating func yieldToInterruptions(_ view: ClusterView) -> [Step] {
         guard !view.interrupted.notices.isEmpty else { return [] }
         let late = self.prepared.filter { _, eviction in
-            eviction.pods.keys.compactMap { view.pods[$0]?.state.node }.contains { node in
-                guard let notice = view.interrupted.notices[node], let end = eviction.noticeEnd else { return false }
-                return notice.evictMillis < end && view.cause(of: notice, on: node) == .reclaimedNode
+            eviction.pods.keys.compactMap { view.pods[$0] }.contains { pod in
+                guard let node = pod.state.node, let notice = view.interrupted.notices[node],
+                    let end = eviction.noticeEnd
+                else { return false }
+                return view.evictionTime(of: pod, by: notice) < end
+                    && view.cause(of: notice, on: node) == .reclaimedNode
             }
         }
         return late.keys.sorted().flatMap { self.drop($0) }

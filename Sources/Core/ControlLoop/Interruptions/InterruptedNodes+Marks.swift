@@ -16,16 +16,19 @@ extension InterruptedNodes {
         var gangs: [PodGroupKey: [NodeName: Int64]] = [:]
         for (name, notice) in self.notices {
             for group in notice.groups {
-                gangs[group, default: [:]][name] = view.configuration.wallTime(at: notice.sinceMillis).seconds
+                gangs[view.gangs.gang(of: group), default: [:]][name] =
+                    view.configuration.wallTime(at: notice.sinceMillis).seconds
             }
         }
         let affected = names.flatMap(view.pods(on:))
         for pod in affected {
-            guard let name = view.place(of: pod), let group = pod.state.group else { continue }
-            gangs[group, default: [:]][name] = .max
+            guard let name = view.place(of: pod), let gang = view.gangs.gang(of: pod.state) else { continue }
+            gangs[gang, default: [:]][name] = .max
         }
-        func mark(_ name: NodeName) -> CheckpointMark {
-            let evictMillis = self.notices[name]?.evictMillis
+        func mark(_ name: NodeName, evicting pods: [ObservedPod]) -> CheckpointMark {
+            let evictMillis = self.notices[name].map { notice in
+                pods.map { view.evictionTime(of: $0, by: notice) }.min() ?? notice.evictMillis
+            }
             var mark = CheckpointMark(
                 node: name, byMillis: (evictMillis ?? pausing[name]).map { view.configuration.wallTime(at: $0).millis },
                 comesBack: evictMillis == nil && pausing[name] != nil)
@@ -36,12 +39,23 @@ extension InterruptedNodes {
         func isEarlier(_ one: CheckpointMark, _ other: CheckpointMark) -> Bool {
             (one.byMillis ?? .max, one.node) < (other.byMillis ?? .max, other.node)
         }
-        let marks = gangs.mapValues { $0.map { (mark: mark($0), until: $1) }.sorted { isEarlier($0.mark, $1.mark) } }
+        var marks: [PodGroupKey: [(mark: CheckpointMark, until: Int64)]] = [:]
+        for (gang, nodes) in gangs {
+            marks[gang] = nodes.map { name, until in
+                (
+                    mark: mark(name, evicting: view.pods(on: name).filter { view.gangs.gang(of: $0.state) == gang }),
+                    until: until
+                )
+            }.sorted { isEarlier($0.mark, $1.mark) }
+        }
+        let groups = Set(gangs.keys).union(gangs.keys.flatMap(view.gangs.groups).map(\.key))
         var commands: [Command] = []
-        for pod in affected + gangs.keys.flatMap(view.cluster.members)
+        for pod in affected + groups.flatMap(view.cluster.members)
         where pod.state.node != nil && !pod.state.isTerminating && !pod.state.isDaemonOrStaticPod {
-            let ofGang = pod.state.group.flatMap { marks[$0] }?.first { pod.state.creationSeconds <= $0.until }?.mark
-            let own = pod.state.node.flatMap { names.contains($0) ? mark($0) : nil }
+            let ofGang = view.gangs.gang(of: pod.state).flatMap { marks[$0] }?.first {
+                pod.state.creationSeconds <= $0.until
+            }?.mark
+            let own = pod.state.node.flatMap { names.contains($0) ? mark($0, evicting: [pod]) : nil }
             if let own, own.isForReplacement, own.byMillis == ofGang?.byMillis {
                 commands.append(.mark(pod.target, own))
             } else if let first = [ofGang, own].compactMap(\.self).min(by: isEarlier) {

@@ -27,14 +27,17 @@ struct InterruptedNodes: Sendable {
         /// Whether the node has reached Karpenter's `expireAfter`. Its launch claim says so only until the drain begins.
         var isExpiry: Bool = false
 
-        /// The most time that pods get to terminate before the node is reclaimed. If the notice period is short, half
+        /// The least time for a checkpoint that a long grace period leaves.
+        static let checkpointMillis: Int64 = 20_000
+
+        /// The time that pods usually get to terminate before the node is reclaimed. If the notice period is short, half
         /// of the period is for checkpointing and half for termination.
-        static let longestLeadMillis: Int64 = 30_000
+        static let usualLeadMillis: Int64 = 30_000
 
         /// When the remaining pods are evicted. Until then a trainer may write its checkpoint.
         var evictMillis: Instant {
             let notice = max(0, self.takenMillis - self.sinceMillis)
-            return max(self.sinceMillis, self.takenMillis - min(Self.longestLeadMillis, notice / 2))
+            return max(self.sinceMillis, self.takenMillis - min(Self.usualLeadMillis, notice / 2))
         }
     }
 
@@ -140,7 +143,21 @@ struct InterruptedNodes: Sendable {
 extension ClusterView {
     /// How long before an announced interruption Berth starts to replace the node: the time for a new node to join,
     /// plus the time for the pods to terminate.
-    var noticeLeadMillis: Int64 { self.configuration.joinMillis + InterruptedNodes.Notice.longestLeadMillis }
+    var noticeLeadMillis: Int64 { self.configuration.joinMillis + InterruptedNodes.Notice.usualLeadMillis }
+
+    /// When the pod is evicted from its interrupted node. The pod of a job goes early enough for its grace period.
+    func evictionTime(of pod: ObservedPod, by notice: InterruptedNodes.Notice) -> Instant {
+        guard pod.state.stopCost.kind != .serves, !pod.state.isDaemonOrStaticPod, !notice.isForRepair else {
+            return notice.evictMillis
+        }
+        let earliest = notice.sinceMillis + InterruptedNodes.Notice.checkpointMillis
+        return min(notice.evictMillis, max(earliest, notice.takenMillis - Int64(pod.graceSeconds) * 1000))
+    }
+
+    /// When the pods on an interrupted node are evicted, in no particular order. Never empty.
+    func evictionTimes(on name: NodeName, by notice: InterruptedNodes.Notice) -> [Instant] {
+        self.cluster.pods(on: name).map { self.evictionTime(of: $0, by: notice) } + [notice.evictMillis]
+    }
 
     /// Whether it is too early to act on an interruption at this time.
     func isFarAway(_ time: Instant) -> Bool { time > self.now + self.noticeLeadMillis }

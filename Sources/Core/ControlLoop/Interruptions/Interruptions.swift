@@ -74,7 +74,9 @@ struct Interruptions: Sendable {
         var (evicted, evictions) = (Set<PodKey>(), [Eviction]())
         for (name, notice) in self.nodes.notices.sorted(by: { $0.key < $1.key }) {
             self.endIfUnused(name, notice, view)
-            guard !self.liftIfOver(name, notice, view), notice.evictMillis <= view.now else { continue }
+            guard !self.liftIfOver(name, notice, view),
+                view.evictionTimes(on: name, by: notice).contains(where: { $0 <= view.now })
+            else { continue }
             if notice.isForReplacement, !view.mayFinishReplacement(of: name, after: evicted) {
                 self.record(name, notice, .lifted, view)
                 self.lift(name)
@@ -88,9 +90,9 @@ struct Interruptions: Sendable {
 
     /// When `step` has work to do.
     func nextStep(_ view: ClusterView) -> Instant? {
-        let notices = self.nodes.notices.values.flatMap { notice in
-            [
-                notice.evictMillis, notice.sinceMillis + view.configuration.settleMillis,
+        let notices = self.nodes.notices.flatMap { name, notice -> [Instant] in
+            view.evictionTimes(on: name, by: notice) + [
+                notice.sinceMillis + view.configuration.settleMillis,
                 notice.takenMillis + Self.liftMillis,
             ]
         }
@@ -111,6 +113,7 @@ struct Interruptions: Sendable {
         let staying = view.cluster.pods(on: name).filter {
             $0.state.node == name && !$0.state.isDaemonOrStaticPod && !view.isLeaving($0)
                 && !evicted.contains($0.state.key) && self.nodes.mustLeave($0, view)
+                && view.evictionTime(of: $0, by: notice) <= view.now
         }.sorted { $0.state.key < $1.state.key }
         guard
             staying.contains(where: { notice.isForReplacement || cause.protection(of: $0.state, isYoung: false) == nil }
