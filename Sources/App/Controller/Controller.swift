@@ -312,6 +312,11 @@ public actor Controller {
         self.noteKueue(changes)
         let owners = self.observer.ownerChanges(changes)
         self.loop.receive(lostPods: owners.lostPods, endedOwners: owners.endedOwners, atMillis: self.nowMillis)
+        if self.loop.isLeader, !owners.succeededPods.isEmpty || !owners.completedOwners.isEmpty {
+            let seconds = (self.loop.configuration.epochMillis + self.nowMillis) / 1000
+            let warnings = self.reporting.earlyCompletions.take(owners, atSeconds: seconds) { self.loop.pod($0) != nil }
+            self.reporting.events += warnings
+        }
         self.options.onSuspensions?(changes.suspensions)
         self.options.onChanges?(events)
         self.noteWork(watch, .imports)

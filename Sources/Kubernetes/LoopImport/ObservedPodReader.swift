@@ -143,7 +143,7 @@ package struct ObservedPodReader {
         }
     }
 
-    private static func hasEvictionCondition(_ pod: JSONValue) -> Bool {
+    package static func hasEvictionCondition(_ pod: JSONValue) -> Bool {
         pod["status"]?["conditions"]?.elements.contains { $0["reason"]?.string == "EvictionByEvictionAPI" } ?? false
     }
 

@@ -17,6 +17,7 @@ struct StatusReporting {
     fileprivate var cycle: UInt64?
     /// Events to write with the next batch.
     var events: [ClusterEvent] = []
+    var earlyCompletions = EarlyCompletions()
     /// When the next delayed status update is due; nil if none is waiting.
     var nextMillis: Int64? { self.round == nil ? self.updates.nextMillis : nil }
 }

@@ -7,6 +7,14 @@ package struct OwnerChanges: Sendable {
     package fileprivate(set) var lostPods: [PodKey: String] = [:]
     /// The UIDs of the workloads that have ended, or were suspended or deleted.
     package fileprivate(set) var endedOwners: Set<String> = []
+    /// The pods that have succeeded, each with its owner.
+    package fileprivate(set) var succeededPods: [(pod: ManifestObject, owner: ManifestObject)] = []
+    /// The UIDs of the workloads that have succeeded, among the changed ones and the owners of `succeededPods`.
+    package fileprivate(set) var completedOwners: Set<String> = []
+
+    fileprivate mutating func noteIfCompleted(_ owner: ManifestObject, _ key: ObjectKey) {
+        if case .jobEnded? = RunTimeIndex.end(of: owner.value, key)?.cause { self.completedOwners.insert(owner.uid) }
+    }
 }
 
 extension IncrementalImporter {
@@ -17,16 +25,21 @@ extension IncrementalImporter {
             for object in objects {
                 if object.kind == "Pod" {
                     let phase: String? = object.value["status"]?["phase"]?.string
+                    if phase == "Succeeded", let (owner, key) = self.owner(of: object) {
+                        changes.succeededPods.append((object, owner))
+                        changes.noteIfCompleted(owner, key)
+                    }
                     // A deleted pod succeeds if it exits with 0 on SIGTERM.
                     let isDeleted: Bool = object.value["metadata"]?["deletionTimestamp"]?.string != nil
                     guard phase == "Succeeded" ? isDeleted : isGone || phase == "Failed" else { continue }
                     changes.lostPods[PodKey(namespace: object.key.namespace, name: object.key.name)] =
-                        self.runningOwner(of: object)?.uid
+                        self.owner(of: object).flatMap { Self.runs($0.object, $0.key) ? $0.object.uid : nil }
                 } else if let key = RunTimeIndex.key(
                     kind: object.kind, apiVersion: object.apiVersion, object.key.namespace, object.key.name),
                     isGone || !Self.runs(object, key)
                 {
                     changes.endedOwners.insert(object.uid)
+                    changes.noteIfCompleted(object, key)
                 }
             }
         }
@@ -34,7 +47,7 @@ extension IncrementalImporter {
     }
 
     /// A JobSet or LeaderWorkerSet restarts its pods by deleting their direct controller, so it counts as the owner.
-    private func runningOwner(of pod: ManifestObject) -> ManifestObject? {
+    private func owner(of pod: ManifestObject) -> (object: ManifestObject, key: ObjectKey)? {
         let (metadata, namespace) = (pod.value["metadata"], pod.key.namespace)
         let controller: JSONValue? = metadata?["ownerReferences"]?.elements.first { $0["controller"]?.boolean == true }
         var key: ObjectKey? = RunTimeIndex.key(
@@ -45,7 +58,7 @@ extension IncrementalImporter {
             if let name = metadata?["labels"]?[label]?.string { key = ObjectKey(kind, namespace, name) }
         }
         guard let key, let owner = self.objects.entry(key.kind, namespace, key.name)?.object else { return nil }
-        return Self.runs(owner, key) ? owner : nil
+        return (owner, key)
     }
 
     private static func runs(_ owner: ManifestObject, _ key: ObjectKey) -> Bool {
