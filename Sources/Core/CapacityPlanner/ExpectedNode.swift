@@ -14,8 +14,14 @@ extension NodeState {
             let isShared = sharedLevel.map { level <= $0 } ?? false
             node.topologyPath[level] = isShared ? "(launch \(launch))" : "(\(name))"
         }
-        if sharesNVLink { node.nvlinkDomain = "(launch \(launch))" }
+        if sharesNVLink { node.expect(nvlinkDomain: "(launch \(launch))") }
         return node
+    }
+
+    /// Also sets the label by which a pod affinity asks for one NVLink domain.
+    package mutating func expect(nvlinkDomain domain: String) {
+        self.nvlinkDomain = domain
+        self.labels["nvidia.com/gpu.clique"] = domain
     }
 }
 

@@ -117,8 +117,10 @@ struct FutureCluster {
                 let known = joined.lazy.compactMap { $0.domainName(atLevel: level) }.first
                 if let known, view.nodes[name]?.domainName(atLevel: level) == nil { node.topologyPath[level] = known }
             }
-            if pool.launchSharesNVLink, view.nodes[name]?.nvlinkDomain == nil {
-                node.nvlinkDomain = joined.lazy.compactMap(\.nvlinkDomain).first ?? node.nvlinkDomain
+            if pool.launchSharesNVLink, view.nodes[name]?.nvlinkDomain == nil,
+                let domain = joined.lazy.compactMap(\.nvlinkDomain).first ?? node.nvlinkDomain
+            {
+                node.expect(nvlinkDomain: domain)
             }
             nodes[name] = node
         }
