@@ -59,24 +59,15 @@ struct ScaleDownStateTests {
         #expect(lists.deadlines == [100])
     }
 
-    @Test("consolidation waits longer after each failure, and skips workloads that it moved in vain")
+    @Test("consolidation waits longer after each failure")
     func consolidation() {
         var state = ConsolidationState()
-        let moved = AwaitedReturn(kind: .init(PodState.waiting("a")), count: 1)
-        state.failed([moved], futileUntilMillis: 500, waitMillis: 10, 0)
+        state.failed(waitMillis: 10, 0)
         #expect(state.notBeforeMillis == 10)
-        state.failed([], futileUntilMillis: 500, waitMillis: 10, 0)
+        state.failed(waitMillis: 10, 0)
         #expect(state.notBeforeMillis == 20)
-        let resting = [499, 500].map { state.restingKinds($0).count }
-        #expect(resting == [1, 0])
         state.succeeded()
-        state.failed([], futileUntilMillis: 500, waitMillis: 10, 100)
+        state.failed(waitMillis: 10, 100)
         #expect(state.notBeforeMillis == 110)
-    }
-}
-
-extension PodState {
-    fileprivate static func waiting(_ name: String) -> PodState {
-        PodState(key: PodKey(namespace: "ml", name: name), schedulingPhase: .pending, labels: ["app": name])
     }
 }

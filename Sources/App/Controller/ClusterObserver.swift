@@ -20,6 +20,7 @@ final class ClusterObserver {
     private var topology: Topology?
     private var surroundings = NodeSurroundings()
     private var poolFindingCount = 0
+    private(set) var quotaRoom = QuotaRoom()
     /// The pools that the loop was last given.
     private(set) var declaredPools: [NodePool] = []
     /// Pods whose condition says that they are pending, whether or not that is still true.
@@ -62,8 +63,11 @@ final class ClusterObserver {
     private func importChanges(_ changes: ClusterCache.Changes) -> [Event] {
         let isClaim: (ManifestObject) -> Bool = { self.buysNodes && $0.kind == "ConfigMap" }
         self.importer.setListed(changes.listed)
+        self.quotaRoom.take(changes.objects, removed: changes.removed)
+        // The importer would check planned pods against the quotas after each change.
+        let isImported: (ManifestObject) -> Bool = { !isClaim($0) && !QuotaRoom.isQuota($0) }
         var imported = self.importer.take(
-            changes.objects.filter { !isClaim($0) }, removed: changes.removed.filter { !isClaim($0) })
+            changes.objects.filter(isImported), removed: changes.removed.filter(isImported))
         self.requestChanges = self.requests.take(changes.objects, removed: changes.removed, self.importer, &imported)
         let claims = changes.objects.filter(isClaim).compactMap(LaunchClaimObject.claim)
         for pod in imported.removedPods {

@@ -310,6 +310,7 @@ public actor Controller {
         self.metrics.set(.findings, to: Double(self.observer.findingCount))
         self.findingLog.write(self.observer.recentFindings, to: self.journal, atMillis: self.nowMillis)
         self.noteKueue(changes)
+        self.loop.use(quotaRoom: self.observer.quotaRoom.byNamespace)
         let owners = self.observer.ownerChanges(changes)
         self.loop.receive(lostPods: owners.lostPods, endedOwners: owners.endedOwners, atMillis: self.nowMillis)
         if self.loop.isLeader, !owners.succeededPods.isEmpty || !owners.completedOwners.isEmpty {

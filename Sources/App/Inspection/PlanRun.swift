@@ -217,7 +217,7 @@ package struct PlanRun: Sendable {
         self.progress("planning \(waiting) pods on \(snapshot.nodes.count) nodes")
         do throws(RefusedPlan) {
             let facts = LoopFacts(
-                records: records, refusals: objects.compactMap(KubeletRefusal.init),
+                records: records, quotas: QuotaRoom(objects), refusals: objects.compactMap(KubeletRefusal.init),
                 stranded: Self.strandedPods(objects, cluster.snapshot), moved: Self.movedPods(objects),
                 foreign: snapshot.foreignPods(among: objects, settings),
                 allowedOnSpot: found.isEmpty ? [] : Set(snapshot.pods.lazy.filter { $0.node == nil }.map(\.key)))
@@ -314,6 +314,7 @@ package struct PlanRun: Sendable {
     /// What the controller's loop would know besides the snapshot.
     private struct LoopFacts {
         let records: ExportedRecords
+        let quotas: QuotaRoom
         let refusals: [KubeletRefusal]
         /// See `strandedPods`.
         let stranded: [PodKey: ManifestObject]
@@ -355,6 +356,7 @@ package struct PlanRun: Sendable {
             nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology,
             budgets: snapshot.budgets, pools: pools, claims: claims)
         _ = loop.apply(.leadershipGained, atMillis: 0)
+        loop.use(quotaRoom: facts.quotas.byNamespace)
         for record in facts.records.results { loop.receive(record, atMillis: 0) }
         _ = loop.apply(facts.refusals.map(Event.podRefused) + [.observed(cluster)], atMillis: 0)
         guard let published = loop.published else { preconditionFailure("the control loop published no plan") }

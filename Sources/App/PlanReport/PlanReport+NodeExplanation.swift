@@ -26,6 +26,8 @@ extension PlanReport {
         if let kept = self.keptNodes.first(where: { $0.node == name }) {
             lines += ["", "Unused, but not scaled down:"]
             lines += kept.reasons.map { "  \($0.rule.rawValue): \($0.text)" }
+        } else {
+            lines += self.moveLines { $0.node == name }
         }
         return SafeText.lines(lines)
     }

@@ -32,6 +32,7 @@ public struct PlanReport: Sendable {
     public var newNodes: [PodKey: OfferingKey] = [:]
     /// Bought nodes that are unused but not scaled down.
     public var keptNodes: [KeptNode] = []
+    package var moveObstacles: [PodKey: MoveObstacle] = [:]
     /// Nodes that have joined the cluster but are still starting, by the pod that they are for.
     public var startingNodes: [PodKey: NodeName] = [:]
     /// Pods that Berth released to a node and that their scheduler has not bound yet.

@@ -75,6 +75,14 @@ extension [NodePool] {
         self[position].offerings[index].supplyLimit = Swift.max(0, left - count)
     }
 
+    /// Takes one machine out of the pool's own counts, and out of the limits on spending.
+    package mutating func remove(_ offering: NodeOffering, fromPoolAt position: Int) {
+        self[position].nodeCount -= 1
+        self[position].used.subtract(offering.capacity)
+        self[position].used[.nodes] -= 1
+        self.charge(-1, atPrice: offering.pricePerHourMicroUSD, toPoolAt: position)
+    }
+
     /// Counts machines towards the limits on spending.
     ///
     /// - Parameter position: Nil if the machines' pool no longer exists.

@@ -13,8 +13,6 @@ enum Command: Sendable {
     case backOff(LaunchClaim)
     /// Notes that the machine's interruption was announced long in advance.
     case noteRetiring(MachineID, token: String)
-    /// Records in a claim until when the pods on its nodes are not moved again.
-    case rest(token: String, until: WallTime)
     case list(pool: String)
 
     /// Forgets the scale-down of a node that the cloud takes anyway.
@@ -46,12 +44,11 @@ extension ControlLoop {
             case .delete(let machine, let token): self.launches.delete(machine, of: token)
             case .backOff(let claim): self.launches.noteTaken(claim, self.now)
             case .noteRetiring(let machine, let token): self.launches.noteRetiring(machine, of: token)
-            case .rest(let token, let time): self.launches.rest(token, until: time)
             case .list(let pool): self.launches.requestList(of: pool, self.now)
-            case .endScaleDown(let node): self.consolidation.endScaleDown(of: node)
-            case .resumeScaleDown(let node): self.consolidation.resume(node)
+            case .endScaleDown(let node): self.scaleDowns.finish(node)
+            case .resumeScaleDown(let node): self.scaleDowns.resume(node, self.configuration, self.now)
             case .noteUntainted(let node): self.interruptions.untainted(node)
-            case .noteUse(let node): self.consolidation.noteUse(of: node)
+            case .noteUse(let node): self.scaleDowns.noteUse(of: node)
             case .showStandIn(let pod): if self.see(pod, self.now) { self.outbox.requestCycle() }
             case .hideStandIn(let pod): if self.forget(pod.state.key, uid: pod.uid) { self.outbox.requestCycle() }
             case .reportLapse(let hold): self.outbox.record(hold)

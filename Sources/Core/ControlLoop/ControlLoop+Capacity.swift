@@ -6,7 +6,10 @@ extension ControlLoop {
     /// has at most one action in progress.
     mutating func stepCapacity(_ now: Instant) {
         guard self.isLeader, self.hasSynced else { return }
-        if !self.isBlind { self.perform(self.consolidation.step(self.taintWrites, self.view)) }
+        if !self.isBlind, !self.scaleDowns.steps.isEmpty {
+            self.perform(self.scaleDowns.step(self.taintWrites, self.view))
+            self.perform(self.moves.step(&self.scaleDowns, self.view))
+        }
         self.perform(self.interruptions.step(self.view))
         self.stepEvictions(now)
         self.stepLaunches(now)
@@ -55,8 +58,9 @@ extension ControlLoop {
         self.deadNodes = DeadNodes()
         self.purchasing.stepDown()
         self.recovery.stepDown()
-        self.consolidation = Consolidation()
-        self.replacements = Replacements()
+        self.scaleDowns = ScaleDowns()
+        self.moves.emptying = Consolidation()
+        self.moves.cheaperNodes = Replacements()
         self.interruptions = Interruptions()
         self.taintWrites = TaintWrites()
         self.checkpointMarks = CheckpointMarks()
@@ -67,7 +71,7 @@ extension ControlLoop {
     func capacityCycleDeadlines(after time: Instant) -> [Instant] {
         let nodes =
             self.managesNodes
-            ? [self.purchasing.nextSurvey, self.consolidation.nextSurvey, self.replacements.nextSurvey] : []
+            ? [self.purchasing.nextSurvey, self.moves.emptying.nextSurvey, self.moves.cheaperNodes.nextSurvey] : []
         return (nodes + [self.recovery.nextSurvey(after: time)]).compactMap(\.self)
     }
 
@@ -83,7 +87,8 @@ extension ControlLoop {
                 + self.deadNodes.deadlines(self.configuration)
             // Deadlines up to the time of the last event were already handled with that event.
             deadlines += [
-                calls.earliest(after: self.now), self.consolidation.nextStep(view), self.interruptions.nextStep(view),
+                calls.earliest(after: self.now), self.scaleDowns.nextStep(self.configuration, self.now),
+                self.interruptions.nextStep(view),
             ]
         }
         return deadlines.compactMap(\.self)

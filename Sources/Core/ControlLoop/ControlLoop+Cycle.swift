@@ -6,6 +6,11 @@ extension ControlLoop {
     /// One scheduling cycle: takes a snapshot, plans, and verifies the plan. A leader also requests the actions.
     mutating func runCycle(_ now: Instant) {
         if self.isLeader { self.markInterruptedPods() }
+        if let stored = self.holdRecord.recalledHistory.take() {
+            self.moves.history.recall(stored, self.pods)
+            for pod in self.moves.history.inherited.keys { self.kept.noteChange(of: pod) }
+        }
+        self.moves.sweep(self.configuration, now)
         // Otherwise the analysis revises the spares. The first cycle must not give them away before that.
         if !self.configuration.worksInBackground || self.cycleCount == 0 {
             self.revisePrecautions()
@@ -61,9 +66,9 @@ extension ControlLoop {
     private mutating func carryOut(_ outcome: PlanOutcome, _ now: Instant) {
         guard self.isLeader, case .accepted = outcome.verdict else { return }
         var (plan, delayed) = (outcome.plan, [Assignment]())
-        if !self.moves.isIdle || !plan.spreadGangs.isEmpty {
-            if self.moves.review(plan, self.view) { self.outbox.requestCycle() }
-            delayed = self.moves.delay(&plan, self.view)
+        if !self.moves.forGangs.isIdle || !plan.spreadGangs.isEmpty {
+            if self.moves.forGangs.review(plan, self.view) { self.outbox.requestCycle() }
+            delayed = self.moves.forGangs.delay(&plan, self.view)
             if !delayed.isEmpty { self.requestAnalysis() }
         }
         self.place(plan)

@@ -60,6 +60,11 @@ extension ControlLoop {
         if self.holds.noteEnd(ofOwners: endedOwners) { self.outbox.requestCycle() }
     }
 
+    // MARK: Quotas
+
+    /// Takes what the ResourceQuotas of each namespace still allow. The next survey uses it.
+    package mutating func use(quotaRoom: [String: [ResourceName: Int64]]) { self.cluster.quotaRoom = quotaRoom }
+
     // MARK: The extender
 
     /// Takes all unconfirmed bookings of the extender. Those that it has taken before are ignored.

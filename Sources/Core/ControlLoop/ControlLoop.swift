@@ -35,7 +35,6 @@ public struct ControlLoop: Sendable {
     var preemptions = Preemptions()
     var evictions = Evictions()
     var lostReplicas = LostReplicas()
-    var predecessors = Predecessors()
     var spotAvoidance: SpotAvoidance
     var holds = Holds()
     var holdRecord: HoldRecord
@@ -53,11 +52,9 @@ public struct ControlLoop: Sendable {
     var recovery: GangRecovery
     var interruptions = Interruptions()
     var purchasing = Purchasing()
-    var consolidation = Consolidation()
-    var replacements = Replacements()
+    var scaleDowns = ScaleDowns()
     var cleanups = Cleanups()
-    var moves = MovesForGangs()
-    var anchorMoves = AnchorMoves()
+    var moves = Moves()
     var startTimeouts = StartTimeouts()
     private var cycleDueMillis: Instant?
     /// When the last cycle ran.
@@ -178,7 +175,7 @@ public struct ControlLoop: Sendable {
     }
 
     private mutating func stepRecords(_ now: Instant) {
-        self.holdRecord.step(self.holds, self.role, self.configuration, &self.outbox, now)
+        self.holdRecord.step(self.holds, self.moves.history, self.role, self.configuration, &self.outbox, now)
         if self.launches.takeMarketNews() { self.marketRecord.noteChange() }
         self.marketRecord.step(self.launches.market, self.role, pools: self.declaredPools, &self.outbox, now)
         self.monthlyLimit.step(&self.outbox, now)
@@ -292,7 +289,7 @@ public struct ControlLoop: Sendable {
         ]
         return ends.compactMap { seconds in
             seconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
-        } + self.moves.deadlines + [self.newNodeWaits.deadline].compactMap(\.self)
+        } + self.moves.forGangs.deadlines + [self.newNodeWaits.deadline].compactMap(\.self)
     }
 
     /// When preemptors may choose victims again, and when the next terminating pod reaches `leavingMillis`.

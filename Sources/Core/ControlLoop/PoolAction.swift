@@ -45,8 +45,6 @@ public struct CheckpointMark: Hashable, Sendable {
     public var comesBack: Bool
     /// The node's report, if the cause is a fault and not the cloud.
     package var fault: String?
-    /// Whether the cause is that Berth replaces the node by a cheaper one.
-    package var isForReplacement = false
     /// Set if the node stays, and Berth evicts the pod for this reason.
     package var eviction: EvictionReason?
     /// Set if the pod's service loses its last ready replica: the pod for which a guarantee is taken back.

@@ -31,6 +31,8 @@ public struct PublishedPlan: Sendable {
     package var idleHolders: [IdleHolder] = []
     /// The moves that are in progress, or that a dry run would begin.
     package var gangMoves: [GangMove] = []
+    /// Why running pods are not moved.
+    package var moveObstacles: [PodKey: MoveObstacle] = [:]
     /// The replicas that stay off spot, because the market reclaims machines.
     package var anchors: Set<PodKey> = []
     /// Pods with a node in the snapshot that are not bound yet.

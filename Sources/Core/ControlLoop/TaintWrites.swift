@@ -27,6 +27,7 @@ struct TaintWrites: Sendable {
             case .draining: if !isTainted { self.write(.scaleDown, on: name, isPresent: true, &outbox, view.now) }
             case .emptying: if !isTainted { self.write(.emptying, on: name, isPresent: true, &outbox, view.now) }
             case .cancelled: if isTainted { self.write(.scaleDown, on: name, isPresent: false, &outbox, view.now) }
+            case .replaced: break
             case nil:
                 if leaving.contains(name) {
                     if !isTainted { self.write(.scaleDown, on: name, isPresent: true, &outbox, view.now) }
@@ -36,11 +37,13 @@ struct TaintWrites: Sendable {
             }
             if let notice = view.interrupted.notices[name] {
                 let seconds = view.configuration.wallTime(at: notice.takenMillis).seconds
-                let wanted: Taint =
-                    notice.isForRepair
-                    ? .repair(atSeconds: seconds)
-                    : notice.isForReplacement ? .replacement(atSeconds: seconds) : .interruption(atSeconds: seconds)
+                let wanted: Taint = notice.isForRepair ? .repair(atSeconds: seconds) : .interruption(atSeconds: seconds)
                 if !node.taints.contains(wanted) { self.write(wanted, on: name, isPresent: true, &outbox, view.now) }
+            } else if case .replaced(let replacement)? = view.scaleDowns[name] {
+                let wanted = Taint.replacement(atSeconds: view.configuration.wallTime(at: replacement.end).seconds)
+                if node.replacementTaint == nil { self.write(wanted, on: name, isPresent: true, &outbox, view.now) }
+            } else if view.scaleDowns[name] == .cancelled, let taint = node.replacementTaint {
+                self.write(taint, on: name, isPresent: false, &outbox, view.now)
             } else if let announcement = view.interrupted.announced.byNode[name] {
                 let wanted = announcement.taint(view.configuration)
                 if !node.taints.contains(wanted) { self.write(wanted, on: name, isPresent: true, &outbox, view.now) }

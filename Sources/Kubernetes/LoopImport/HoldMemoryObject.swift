@@ -3,7 +3,7 @@ package import KubernetesAPI
 import SchedulingModel
 
 /// Converts the `HoldMemory` to and from its API object, a ConfigMap beside the leader election Lease. Its entries
-/// `successors` and `restarts` are JSON arrays.
+/// `successors`, `restarts`, `losses` and `moves` are JSON arrays.
 package enum HoldMemoryObject {
     package static func name(lease: String) -> String { "\(lease)-holds" }
 
@@ -18,6 +18,7 @@ package enum HoldMemoryObject {
         return [
             "successors": .string(JSONTree.array(memory.successors.map(Self.json(of:))).text),
             "restarts": .string(JSONTree.array(restarts).text),
+            "losses": .string(memory.history.storedLosses.text), "moves": .string(memory.history.storedMoves.text),
         ]
     }
 
@@ -33,6 +34,7 @@ package enum HoldMemoryObject {
         }
         var memory = HoldMemory()
         memory.successors = entries("successors").compactMap(Self.successor)
+        memory.history = WorkHistory(losses: entries("losses"), moves: entries("moves"))
         for json in entries("restarts") {
             guard let namespace = json["namespace"]?.string, let gang = json["gang"]?.string,
                 let since = json["since"]?.integer, since >= 0, let end = json["until"]?.integer
@@ -47,9 +49,7 @@ package enum HoldMemoryObject {
     // MARK: Successors
 
     private static func json(of successor: HoldMemory.Successor) -> JSONTree {
-        let workload = successor.standIn.workload
-        var json: JSONTree = ["namespace": .string(workload.namespace)]
-        json[workload.gang == nil ? "controller" : "gang"] = .string(workload.name)
+        var json = successor.standIn.workload.json
         json["cause"] = .string(successor.standIn.cause.rawValue)
         json["node"] = .string(successor.node.rawValue)
         json["until"] = .integer(successor.endSeconds)
@@ -62,15 +62,11 @@ package enum HoldMemoryObject {
     }
 
     private static func successor(_ json: JSONTree) -> HoldMemory.Successor? {
-        guard let namespace = json["namespace"]?.string, let name = (json["gang"] ?? json["controller"])?.string,
+        guard let workload = StandIn.Workload(json),
             let cause = json["cause"]?.string.flatMap(Reservation.Cause.init),
             [.moved, .lostMember, .requeued].contains(cause),
             let node = json["node"]?.string, let end = json["until"]?.integer
         else { return nil }
-        let workload: StandIn.Workload =
-            json["gang"] == nil
-            ? .controller(ControllerKey(namespace: namespace, name: name))
-            : .gang(PodGroupKey(namespace: namespace, name: name))
         var successor = HoldMemory.Successor(
             StandIn(for: workload, because: cause), on: NodeName(node), endSeconds: end)
         successor.priority = Int32(clamping: json["priority"]?.integer ?? 0)

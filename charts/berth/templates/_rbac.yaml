@@ -5,7 +5,7 @@ metadata:
   name: berth
 rules:
   - apiGroups: [""]
-    resources: [nodes, pods, namespaces, persistentvolumes, persistentvolumeclaims]
+    resources: [nodes, pods, namespaces, persistentvolumes, persistentvolumeclaims, resourcequotas]
     verbs: [list, watch]
   - apiGroups: [scheduling.k8s.io]
     resources: [priorityclasses, podgroups, workloads, compositepodgroups]

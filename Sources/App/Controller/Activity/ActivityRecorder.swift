@@ -81,8 +81,11 @@ struct ActivityRecorder {
                 self.log.add(.deleted, name, because: deletion.proof.reason, atSeconds: now)
             }
         case .taint(let node, let taint, let isPresent):
-            guard isPresent, taint == Taint.emptying else { return }
-            self.log.add(.closed, node.rawValue, because: NodeTransition(.emptied).cause, atSeconds: now)
+            let isReplaced: Bool = taint.value.hasPrefix("replaced-")
+            guard isPresent, isReplaced || taint == Taint.emptying else { return }
+            self.log.add(
+                .closed, node.rawValue, because: NodeTransition(isReplaced ? .replaced : .emptied).cause, atSeconds: now
+            )
         case .mark(let target, let mark):
             self.log.add(.warned, target.key.description, because: mark.sentence, atSeconds: now)
         case .record, .launch, .forget, .list: break

@@ -8,7 +8,7 @@ extension NodeTransition {
     ]
     /// By the source of a notice, or by the first word in the value of Berth's interruption taint.
     private static let kinds: [String: Kind] = [
-        "fault": .repaired, "replacement": .replaced, "replaced": .replaced, "karpenter.sh/disrupted": .drained,
+        "fault": .repaired, "replaced": .replaced, "karpenter.sh/disrupted": .drained,
     ]
 
     init(noticeFrom source: String, deadlineSeconds: Int64?) {

@@ -46,6 +46,7 @@ extension PlanReport {
         self.newNodes = published.newNodes
         self.atSeconds = published.wallSeconds
         self.warnings = self.healthWarnings + self.nodeEndWarnings
+        self.moveObstacles = published.moveObstacles
         self.keptNodes = published.keptNodes
         self.startingNodes = published.startingNodes
         self.unbound = published.unbound

@@ -67,8 +67,7 @@ extension CheckpointMark {
         let byCloud =
             self.comesBack
             ? "is stopped by its cloud for maintenance and restarts afterwards" : "is reclaimed by its cloud"
-        let what =
-            self.fault.map { "reports \($0)" } ?? (self.isForReplacement ? "is replaced by a cheaper one" : byCloud)
+        let what = self.fault.map { "reports \($0)" } ?? byCloud
         return self.eviction?.sentence(fault: nil) ?? "node \(self.node) \(what)"
     }
 }
@@ -96,7 +95,7 @@ extension EvictionReason {
             "its namespace holds more GPUs than its guarantee, and namespace \(holder.namespace) needs its own back"
         case .interrupted(let node): cause(node)
         case .consolidated(let node): "node \(node) is scaled down: its pods fit on other nodes at a lower price"
-        case .replaced(let node): "node \(node) is replaced by a cheaper one, which is ready for the pod's successor"
+        case .replaced(let node): "node \(node) is replaced by a cheaper one"
         case .leavesSpot(let node):
             "the cloud reclaims spot machines like node \(node), so one replica of the service moves off spot"
         case .moved(let gang):

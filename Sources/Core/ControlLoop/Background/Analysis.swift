@@ -18,6 +18,7 @@ package struct Analysis: Sendable {
     let unbound: Set<PodKey>
     let impairedGangs: [ImpairedGang]
     let anchors: Set<PodKey>
+    let moveObstacles: [PodKey: MoveObstacle]
     let spares: Spares
     let precautions: Precautions
 
@@ -37,6 +38,7 @@ package struct Analysis: Sendable {
             purchaseViolations: capacity.violations, decisions: [])
         published.wallSeconds = view.configuration.wallTime(at: self.time).seconds
         published.impairedGangs = self.impairedGangs
+        published.moveObstacles = self.moveObstacles
         published.anchors = self.anchors
         published.gangMoves = capacity.gangMove.map { [$0] } ?? moves
         published.idleHolders = self.precautions.idleHolders.remaining(after: self.outcome.plan, view)

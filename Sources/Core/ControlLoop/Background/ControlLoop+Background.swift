@@ -12,7 +12,7 @@ extension ControlLoop {
 
     /// Whether a workload could start now, and waits only for the analysis.
     package var isAnalysisAwaited: Bool {
-        !self.moves.delayedGangs(self.now).isEmpty
+        !self.moves.forGangs.delayedGangs(self.now).isEmpty
             || self.placementOutcome?.plan.reservations.contains { !$0.lateBorrowers.isEmpty } == true
     }
 

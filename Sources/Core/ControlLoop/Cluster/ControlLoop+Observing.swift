@@ -55,7 +55,9 @@ extension ControlLoop {
         {
             self.holds.notePlacement(of: pod.state, in: self.gangs.gang(of: pod.state), on: node)
         }
-        if known?.uid != pod.uid, !pod.isLateMember { self.predecessors.noteNew(pod.state, now) }
+        if known?.uid != pod.uid, !pod.isLateMember {
+            self.moves.history.noteNew(pod.state, self.configuration.wallTime(at: now))
+        }
         if known?.uid != pod.uid, pod.state.runTime.queuedSeconds != nil { self.holds.noteReturn(of: pod.state) }
         if known == nil { self.impairedGangs.recallLoss(from: pod, now) }
         let earlier = known?.uid == pod.uid ? known : nil
@@ -64,16 +66,11 @@ extension ControlLoop {
         if !pod.isLateMember, known.map(pod.takesSamePart) != true {
             self.lateMembers.noteChange(in: pod.state.group ?? known?.state.group)
         }
-        if pod.wasEvicted, known?.wasEvicted != true, !self.view.losesNode(pod.state) {
-            switch self.decisions.evictions[key] {
-            // A move keeps the time of its call, because the watch may show it long after the successor was created.
-            case .moved?: break
-            default: self.moves.noteEviction(of: pod.state, self.configuration, now)
-            }
-        }
         if pod.state.isTerminating, known?.state.isTerminating == false { self.noteStop(of: pod) }
         self.health.podChanged(pod.state, now)
-        self.consolidation.podChanged(pod, known: known)
+        if earlier == nil || earlier?.state.group != pod.state.group {
+            self.scaleDowns.noteReturn(of: pod.state, self.gangs)
+        }
         if known?.uid != pod.uid, pod.state.node == nil, let key = pod.state.group {
             self.gathering.noteMember(of: key, self.groups[key], now)
         }
@@ -130,7 +127,7 @@ extension ControlLoop {
         self.decisions.podRemoved(key)
         self.recovery.podRemoved(key)
         self.preemptions.forget(key)
-        self.predecessors.forget(key)
+        self.moves.history.inherited[key] = nil
         self.spotAvoidance.forget(key)
         self.cleanups.forget(key)
         self.holds.nominations.forget(key)
@@ -142,8 +139,7 @@ extension ControlLoop {
         if self.turns.nextLook != nil { self.evictions.noteStop(of: pod, self.view) }
         self.evictions.podLeft(pod.state.key)
         self.extenderBookings.noteStop(of: pod.state, self.gangs)
-        if pod.followsMove, self.view.losesNode(pod.state) { self.moves.noteInterruption(of: pod.state) }
-        self.predecessors.noteStop(of: pod, self.view)
+        self.moves.history.noteStop(of: pod, self.view)
         if pod.replica != nil { self.lostReplicas.noteStop(of: pod, self.view) }
     }
 
@@ -160,6 +156,9 @@ extension ControlLoop {
         guard self.isLeader else { return }
         for machine in self.cluster.machinesByNode[node.name] ?? [] { self.launches.nodeChanged(of: machine) }
         self.perform(self.interruptions.nodeChanged(node, self.view))
+        if node.replacementTaint != nil, self.scaleDowns[node.name] == nil, self.interrupted.notices[node.name] == nil {
+            self.perform([.resumeScaleDown(node)])
+        }
     }
 
     mutating func noteNodeGone(_ name: NodeName, _ now: Instant) {
@@ -167,7 +166,7 @@ extension ControlLoop {
         for machine in self.cluster.machinesByNode[name] ?? [] { self.launches.nodeChanged(of: machine) }
         self.cluster.forgetMachine(of: name)
         self.deadNodes.forget(name)
-        self.consolidation.nodeRemoved(name)
+        self.scaleDowns.nodeRemoved(name)
         self.taintWrites.nodeRemoved(name)
         self.perform(self.interruptions.nodeRemoved(name, self.view))
     }

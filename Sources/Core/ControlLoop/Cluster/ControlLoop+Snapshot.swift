@@ -14,8 +14,8 @@ extension ControlLoop {
         self.notePodsChangedWithoutEvent(now)
         let planned: PlannedCluster = PlannedCluster(
             view: self.view(at: now), decided: decided, unsettledGroups: self.kept.unsettledGroups,
-            topologyWaits: self.topologyWaits, spotAvoidance: self.spotAvoidance, predecessors: self.predecessors,
-            nominations: self.holds.nominations, newNodeWaits: self.newNodeWaits, moves: self.moves,
+            topologyWaits: self.topologyWaits, spotAvoidance: self.spotAvoidance,
+            nominations: self.holds.nominations, newNodeWaits: self.newNodeWaits, moves: self.moves.forGangs,
             preemptions: self.preemptions)
         return self.kept.update(to: planned)
     }
@@ -25,7 +25,7 @@ extension ControlLoop {
         for pod in self.decisions.takeChangedPods() { self.kept.noteChange(of: pod) }
         self.kept.noteIndirectChanges(in: self.cluster, self.decisions, self.configuration, now)
         if self.hasPools || !self.spotAvoidance.isEmpty {
-            for pod in self.spotAvoidance.review(self.kept.changedPods, self.predecessors, self.view) {
+            for pod in self.spotAvoidance.review(self.kept.changedPods, self.view) {
                 self.kept.noteChange(of: pod)
             }
         }
@@ -41,7 +41,7 @@ extension ControlLoop {
         facts.gatheringGroups = gathering
         facts.pods = self.pinned.podsToCompare(now).union(self.decisions.refusals.keys).union(self.preemptions.pods)
         facts.pods.formUnion(self.holds.nominations.nodes.keys)
-        if !self.moves.isIdle { facts.pods.formUnion(self.moves.awaiting) }
+        if !self.moves.forGangs.isIdle { facts.pods.formUnion(self.moves.forGangs.awaiting) }
         facts.pods.formUnion(gathering.flatMap(self.cluster.members).map(\.state.key))
         facts.closedNodes = view.closedNodes()
         self.extenderBookings.review(closed: facts.closedNodes, view)

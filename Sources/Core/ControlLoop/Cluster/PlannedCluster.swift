@@ -11,7 +11,6 @@ struct PlannedCluster {
     let unsettledGroups: UnsettledGroups
     let topologyWaits: TopologyWaits
     let spotAvoidance: SpotAvoidance
-    let predecessors: Predecessors
     let nominations: Nominations
     let newNodeWaits: NewNodeWaits
     let moves: MovesForGangs
@@ -111,7 +110,7 @@ struct PlannedCluster {
     /// The pod's state, with the facts about preemption that only the control loop knows, such as its nominated node.
     private func withPreemptionFacts(_ state: PodState, _ pod: ObservedPod) -> PodState {
         var state = state
-        self.predecessors.apply(to: &state)
+        self.view.history.apply(to: &state)
         if state.isTerminating { state.isTerminationOverdue = self.view.isTerminationOverdue(state.key, self.view.now) }
         // A pod is not a victim while its binding is in progress, because the binding may still succeed. Neither is a
         // pod on which the API server recently rejected an action.

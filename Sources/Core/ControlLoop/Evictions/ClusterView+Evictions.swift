@@ -43,8 +43,7 @@ extension ClusterView {
     }
 
     func cause(of notice: InterruptedNodes.Notice, on node: NodeName) -> EvictionCause {
-        let voluntary = [NodeSignal.drainedByKarpenter, InterruptedNodes.Notice.replacementSource]
-        if notice.sources.subtracting(voluntary) == [NodeSignal.faultSource] { return .repair }
+        if notice.sources.subtracting([NodeSignal.drainedByKarpenter]) == [NodeSignal.faultSource] { return .repair }
         return self.isRetired(node, by: notice) ? .retiredNode : .reclaimedNode
     }
 

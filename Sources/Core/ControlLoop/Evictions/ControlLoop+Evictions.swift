@@ -80,13 +80,10 @@ extension ControlLoop {
     // MARK: The parts
 
     private mutating func noteEviction(of pod: PodState, _ reason: EvictionReason) {
+        if self.view.cause(of: reason) == .move { self.moves.noteEviction(of: pod, reason, self.view) }
         switch reason {
-        case .moved(let waiting):
-            self.moves.noteEviction(of: pod, for: waiting, self.configuration, self.now)
-            guard let gang = self.gangs.gang(of: pod) else { return }
-            self.holds.noteRestart(of: gang, evicting: pod, self.configuration.wallTime(at: self.now))
         case .notStarted(let gang): self.startTimeouts.noteEviction(of: gang, self.now)
-        case .gangIncomplete, .gangMoves, .replaced:
+        case .gangIncomplete, .gangMoves, .replaced, .moved:
             guard let gang = self.gangs.gang(of: pod) else { return }
             self.holds.noteRestart(of: gang, evicting: pod, self.configuration.wallTime(at: self.now))
         case .pinnedToLostNode, .pinnedWithoutRoom, .gangBroken, .preempted, .interrupted, .consolidated, .overran,
@@ -97,7 +94,7 @@ extension ControlLoop {
 
     /// Ends what was begun for an eviction that does not take place.
     mutating func noteFailure(of reason: EvictionReason) {
-        if case .consolidated(let node) = reason { self.accept(.cancelEmptying(node)) }
-        if case .moved(let gang) = reason { self.moves.cancel(for: gang) }
+        if let node = reason.vacatedNode { self.accept(.cancelEmptying(node)) }
+        if case .moved(let gang) = reason { self.moves.forGangs.cancel(for: gang) }
     }
 }

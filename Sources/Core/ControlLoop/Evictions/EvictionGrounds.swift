@@ -7,13 +7,10 @@ import SchedulingModel
 struct EvictionGrounds {
     let view: ClusterView
     let holds: Holds
-    let moves: MovesForGangs
+    let moves: Moves
 
     func stillWants(_ eviction: Eviction) -> Bool {
-        if eviction.values.allSatisfy({ self.view.cause(of: $0) == .move }), self.hasLostDestination(eviction) {
-            return false
-        }
-        return Dictionary(grouping: eviction, by: \.value).allSatisfy { self.stillWants($0, for: $1.map(\.key)) }
+        Dictionary(grouping: eviction, by: \.value).allSatisfy { self.stillWants($0, for: $1.map(\.key)) }
     }
 
     /// Whether the pod for which a guarantee is taken back still has no node, and no higher priority waits for the same
@@ -25,14 +22,6 @@ struct EvictionGrounds {
         let nodes = Set(eviction.keys.compactMap { self.view.pods[$0]?.state.node })
         return !self.holds.nominations.nodes.contains { key, node in
             nodes.contains(node) && self.view.pods[key]?.state.priority ?? .min > holder.state.priority
-        }
-    }
-
-    /// Whether a pod is moved to a node that is closed, is gone, or has an interruption notice.
-    private func hasLostDestination(_ eviction: Eviction) -> Bool {
-        eviction.keys.compactMap { self.view.pods[$0]?.state }.contains { pod in
-            guard let node = self.holds.destination(of: pod, in: self.view.gangs.gang(of: pod)) else { return false }
-            return self.view.nodes[node]?.isClosed != false || self.view.interrupted.notices[node] != nil
         }
     }
 
@@ -53,12 +42,9 @@ struct EvictionGrounds {
                     $0.mechanism == .scheduler && $0.state.group == nil && self.view.place(of: $0) == nil
                 } == true
         case .aboveGuarantee(let holder): return self.holds.nominations[holder] != nil && self.areAboveGuarantees(keys)
-        case .leavesSpot: return !self.view.launches.market.reclaiming.isEmpty
-        case .moved(let gang):
-            let pods = keys.compactMap { self.view.pods[$0]?.state }
-            return self.moves.isMoving(for: gang, self.view.now) && self.view.nodesAllowMove(of: pods)
-        case .consolidated(let node): return if case .emptying? = self.view.scaleDowns[node] { true } else { false }
-        case .interrupted(let node), .gangMoves(_, let node), .replaced(let node):
+        case .leavesSpot, .moved, .consolidated, .replaced:
+            return self.moves.isWanted(reason, of: keys.compactMap { self.view.pods[$0]?.state }, self.holds, self.view)
+        case .interrupted(let node), .gangMoves(_, let node):
             return self.view.interrupted.notices[node] != nil
         }
     }

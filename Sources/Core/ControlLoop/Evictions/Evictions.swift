@@ -116,7 +116,10 @@ struct Evictions: Sendable {
     private mutating func prepare(_ eviction: Eviction, besides leaving: Eviction, _ view: ClusterView) -> [Step] {
         let needsNotice =
             eviction.values.contains(where: \.needsNotice) && !view.isPreemptionForService(eviction)
-            && Self.noticeMillis(for: view.stayingPods(eviction.keys)) > 0
+            && view.stayingPods(eviction.keys).contains { pod in
+                Self.noticeMillis(for: [pod]) > 0
+                    || pod.stopCost.kind != .serves && pod.node.map(view.scaleDowns.isReplaced) == true
+            }
         let tried = view.extend(eviction, byGangMembersIn: leaving)
         let dryRuns = tried.count > 1 || needsNotice ? Self.dryRuns(of: tried, view) : [:]
         guard needsNotice || !dryRuns.isEmpty || !view.lastReplicas(takenBackBy: eviction, besides: leaving).isEmpty
@@ -335,12 +338,12 @@ struct Evictions: Sendable {
 }
 
 extension EvictionReason {
-    /// Whether `Evictions` gives the checkpoint notice. For the other moves, the node has had one.
+    /// Whether `Evictions` gives the checkpoint notice.
     fileprivate var needsNotice: Bool {
         switch self {
-        case .consolidated, .moved, .overran, .leavesSpot, .aboveGuarantee: true
+        case .consolidated, .moved, .overran, .leavesSpot, .aboveGuarantee, .replaced: true
         case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .preempted, .interrupted, .gangMoves,
-            .notStarted, .replaced:
+            .notStarted:
             false
         }
     }

@@ -38,6 +38,7 @@ package struct HoldMemory: Hashable, Sendable {
     /// Sorted by workload and cause.
     package var successors: [Successor] = []
     package var restarts: [PodGroupKey: Restart] = [:]
+    package var history = WorkHistory()
 
     package init() {}
 }

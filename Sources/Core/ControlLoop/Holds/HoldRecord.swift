@@ -3,6 +3,8 @@ struct HoldRecord: Sendable {
     private var store: RecordStore<HoldMemory> = RecordStore()
     /// Until when a new leader plans nothing, because it does not know the stored holds yet.
     private(set) var recallEnd: Instant = .min
+    /// What a new leader has read, until its next cycle.
+    var recalledHistory: WorkHistory?
     private let isEnabled: Bool
 
     /// How long a new leader waits for the memory before it plans without it.
@@ -29,12 +31,14 @@ struct HoldRecord: Sendable {
 
     /// Requests the call that is due, if any.
     mutating func step(
-        _ holds: Holds, _ role: ReplicaRole, _ configuration: ControlLoopConfiguration, _ outbox: inout Outbox,
+        _ holds: Holds, _ history: WorkHistory, _ role: ReplicaRole, _ configuration: ControlLoopConfiguration,
+        _ outbox: inout Outbox,
         _ now: Instant
     ) {
-        guard let due = self.deadline(role), due <= now, let call = self.store.call(for: holds.memory(configuration))
-        else { return }
-        outbox.ask(.holds(call))
+        guard let due = self.deadline(role), due <= now else { return }
+        var memory: HoldMemory = holds.memory(configuration)
+        memory.history = self.recalledHistory ?? history
+        if let call = self.store.call(for: memory) { outbox.ask(.holds(call)) }
     }
 
     /// Takes the result of a call, and adds the holds that it has read.
@@ -48,12 +52,15 @@ struct HoldRecord: Sendable {
         self.store.finish(result, now)
         if role == .follower {
             self.follow(now)
-            guard case .read(let memory) = result, memory != before else { return false }
+            guard case .read(let memory) = result,
+                (memory.successors, memory.restarts) != (before.successors, before.restarts)
+            else { return false }
             holds.forgetMoves()
             outbox.requestCycle()
         }
         if case .read(let memory) = result, memory != HoldMemory() {
             holds.recall(memory, configuration, now)
+            if role == .leader { self.recalledHistory = memory.history }
             outbox.requestCycle()
         }
         guard result != .written, now < self.recallEnd else { return false }

@@ -174,7 +174,7 @@ struct Holds: Sendable {
         self.restarts.merge(memory.restarts) { own, _ in own }
         // Another process may have written it with a clock that is ahead.
         let backOffMillis = Int64(JobRetries.longestWaitSeconds) * 1000
-        let latest = now + InterruptedNodes.Notice.replacementMillis + Self.successorMillis + backOffMillis
+        let latest = now + Replacement.millis + Self.successorMillis + backOffMillis
         for (standIn, stored) in Dictionary(grouping: memory.successors, by: \.standIn)
         where self.successors[standIn] == nil {
             if standIn.cause == .moved { self.recalled.insert(standIn) }

@@ -4,7 +4,6 @@ extension InterruptedNodes {
     /// A checkpoint mark for every pod on a node that will or may be interrupted, and for the other members of those
     /// pods' gangs, on any node.
     func marks(_ view: ClusterView) -> [Command] {
-        // The closures below copy the whole view, which most cycles can do without.
         if self.recommended.isEmpty, self.notices.isEmpty, self.announced.byNode.isEmpty { return [] }
         // Nodes whose temporary stop (a reboot or maintenance) is near or has begun, with the time of the stop.
         let pausing = self.announced.byNode.filter { $0.value.comesBack && !view.isFarAway($0.value.atMillis) }
@@ -33,7 +32,6 @@ extension InterruptedNodes {
                 node: name, byMillis: (evictMillis ?? pausing[name]).map { view.configuration.wallTime(at: $0).millis },
                 comesBack: evictMillis == nil && pausing[name] != nil)
             mark.fault = self.fault(on: name, view.cluster)
-            mark.isForReplacement = self.notices[name]?.isForReplacement == true
             return mark
         }
         func isEarlier(_ one: CheckpointMark, _ other: CheckpointMark) -> Bool {
@@ -56,9 +54,7 @@ extension InterruptedNodes {
                 pod.state.creationSeconds <= $0.until
             }?.mark
             let own = pod.state.node.flatMap { names.contains($0) ? mark($0, evicting: [pod]) : nil }
-            if let own, own.isForReplacement, own.byMillis == ofGang?.byMillis {
-                commands.append(.mark(pod.target, own))
-            } else if let first = [ofGang, own].compactMap(\.self).min(by: isEarlier) {
+            if let first = [ofGang, own].compactMap(\.self).min(by: isEarlier) {
                 commands.append(.mark(pod.target, first))
             }
         }

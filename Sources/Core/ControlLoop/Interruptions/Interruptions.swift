@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// Handles nodes that the cloud reclaims or stops. Berth keeps new pods off such a node, notifies its pods, evicts them
 /// in time, and deletes the machine once it is empty. A notice whose time is far away is only kept, as an announcement.
-/// A node that is due for repair, or that Berth replaces by a cheaper one, is handled in the same way.
+/// A node that is due for repair is handled in the same way.
 ///
 /// Only the leader has this state. It reads its own state from `nodes`, never from the view, which may be older.
 struct Interruptions: Sendable {
@@ -40,15 +40,6 @@ struct Interruptions: Sendable {
         return self.takeCommands() + [.forgetMarks(name)]
     }
 
-    /// Gives notice to nodes whose cheaper replacements have joined.
-    mutating func replace(_ names: [NodeName], _ view: ClusterView) -> [Command] {
-        typealias Notice = InterruptedNodes.Notice
-        for name in names {
-            self.beginTaking(name, atMillis: view.now + Notice.replacementMillis, from: Notice.replacementSource, view)
-        }
-        return self.takeCommands()
-    }
-
     /// Notes that the interruption taint has been removed from a node whose notice has ended.
     mutating func untainted(_ name: NodeName) { self.nodes.untainted(name) }
 
@@ -77,11 +68,6 @@ struct Interruptions: Sendable {
             guard !self.liftIfOver(name, notice, view),
                 view.evictionTimes(on: name, by: notice).contains(where: { $0 <= view.now })
             else { continue }
-            if notice.isForReplacement, !view.mayFinishReplacement(of: name, after: evicted) {
-                self.record(name, notice, .lifted, view)
-                self.lift(name)
-                continue
-            }
             if self.nodes.beginEvicting(from: name) { self.record(name, notice, .evicting, view) }
             evictions += self.evictions(from: name, notice, besides: &evicted, view)
         }
@@ -115,10 +101,7 @@ struct Interruptions: Sendable {
                 && !evicted.contains($0.state.key) && self.nodes.mustLeave($0, view)
                 && view.evictionTime(of: $0, by: notice) <= view.now
         }.sorted { $0.state.key < $1.state.key }
-        guard
-            staying.contains(where: { notice.isForReplacement || cause.protection(of: $0.state, isYoung: false) == nil }
-            )
-        else { return [] }
+        guard staying.contains(where: { cause.protection(of: $0.state, isYoung: false) == nil }) else { return [] }
         if evicted.isEmpty { self.markPods(view) }
         var evictions: [Eviction] = []
         func propose(_ pods: [ObservedPod], _ reason: (NodeName) -> EvictionReason) {
@@ -126,11 +109,6 @@ struct Interruptions: Sendable {
             if !new.isEmpty {
                 evictions.append(Eviction(uniqueKeysWithValues: new.map { ($0.key, reason($0.node ?? name)) }))
             }
-        }
-        if notice.isForReplacement {
-            let pods = view.podsRestarting(on: [name])
-            for case let gang? in pods.map({ view.gangs.gang(of: $0.state) }) { self.nodes.moved(gang) }
-            propose(pods) { .replaced(self.nodes.notices[$0]?.isForReplacement == true ? $0 : name) }
         }
         let membersByGang = Dictionary(grouping: staying) { view.gangs.gang(of: $0.state) }
         for gang in membersByGang.keys.compactMap(\.self).sorted() {
@@ -178,9 +156,7 @@ struct Interruptions: Sendable {
             guard let pod = view.pods[key] else { return false }
             return pod.leavesWithPeers || view.place(of: pod).flatMap { view.nodes[$0]?.slice } != nil
         }
-        let replaced = view.podsRestarting(on: self.nodes.notices.filter(\.value.isForReplacement).map(\.key))
-        let moving = replaced.filter { !view.isLeaving($0) }.compactMap { view.gangs.gang(of: $0.state) }
-        return .answer(gangs.answers.merging(moving.map { ($0, .move) }) { $1 })
+        return .answer(gangs.answers)
     }
 
     /// Replaces the decisions on the gangs. A decision to move is final.
@@ -207,7 +183,7 @@ struct Interruptions: Sendable {
     /// only because the nodes were idle.
     mutating func postpone(_ view: ClusterView) -> [Command] {
         let early = self.nodes.notices.filter {
-            !$0.value.isForReplacement && view.isFarAway($0.value.takenMillis) && view.isInUse($0.key)
+            view.isFarAway($0.value.takenMillis) && view.isInUse($0.key)
         }
         for (name, notice) in early.sorted(by: { $0.key < $1.key }) {
             if view.nodes[name].map(NodeSignal.all)?.contains(where: \.isActedOnAtOnce) == true { continue }
@@ -321,7 +297,7 @@ struct Interruptions: Sendable {
         let given = Set(signals.map(\.source))
         func isWithdrawn(_ sources: Set<String>) -> Bool {
             // If only Berth's own taint records a notice, its original source is unknown.
-            let sources = sources.subtracting([Taint.interruptionKey, InterruptedNodes.Notice.replacementSource])
+            let sources = sources.subtracting([Taint.interruptionKey])
             return !sources.isEmpty && !sources.contains(Self.cloud) && sources.isDisjoint(with: given)
         }
         if let notice = self.nodes.notices[name] {
@@ -349,6 +325,7 @@ struct Interruptions: Sendable {
     /// Restores a notice from the interruption taint that an earlier leader put on the node.
     private mutating func rememberNotice(_ node: NodeState, _ view: ClusterView) {
         guard !self.nodes.lifted.contains(node.name), self.nodes.notices[node.name] == nil,
+            node.replacementTaint == nil,
             let taint = node.taints.first(where: { $0.key == Taint.interruptionKey }),
             let (seconds, comesBack) = taint.interruption, (0..<Self.endOfTime).contains(seconds)
         else { return }
@@ -359,8 +336,8 @@ struct Interruptions: Sendable {
             // A `PreferNoSchedule` taint means that the earlier leader had not started to act on the notice.
             self.announce(.init(atMillis: time, comesBack: comesBack, source: Self.cloud), of: node.name, view)
         } else {
-            let own = taint.isOfReplacement ? InterruptedNodes.Notice.replacementSource : taint.key
-            self.beginTaking(node.name, atMillis: time, from: taint.isOfRepair ? NodeSignal.faultSource : own, view)
+            self.beginTaking(
+                node.name, atMillis: time, from: taint.isOfRepair ? NodeSignal.faultSource : taint.key, view)
         }
     }
 
@@ -396,7 +373,7 @@ struct Interruptions: Sendable {
             self.nodes.add(source: source, of: name)
             return
         }
-        if self.nodes.notices[name] == nil, !notice.isForReplacement, let claim = view.nodes[name].flatMap(view.claim) {
+        if self.nodes.notices[name] == nil, let claim = view.nodes[name].flatMap(view.claim) {
             let isFault = source == NodeSignal.faultSource
             if source != Taint.interruptionKey, !isFault { self.commands.append(.countInterruption(claim)) }
             if isFault || time - view.now > Self.longestSpotNoticeMillis, let machine = view.nodes[name]?.machine {
@@ -454,7 +431,6 @@ struct Interruptions: Sendable {
 
     private func isOver(_ takenMillis: Instant, _ node: NodeState, _ view: ClusterView) -> Bool {
         view.now >= takenMillis + Self.liftMillis && !node.isDown && NodeSignal.all(of: node).isEmpty
-            && !view.movesReplicas(off: node.name)
     }
 
     // MARK: Time

@@ -16,9 +16,9 @@ extension ControlLoop {
             self.deadNodes.note(node, self.configuration, now)
             guard node.isDown, machine.phase == .joined, !node.refusesDisruption, self.scaleDowns[node.name] == nil
             else { continue }
-            if self.view.proofForDeleting(node) == .dead { self.consolidation.drain(node.name) }
+            if self.view.proofForDeleting(node) == .dead { self.scaleDowns.drain(node.name) }
         }
-        for name in self.launches.noteNodes(self.poolView, &self.outbox) { self.consolidation.drain(name) }
+        for name in self.launches.noteNodes(self.poolView, &self.outbox) { self.scaleDowns.drain(name) }
     }
 
     mutating func stepLaunches(_ now: Instant) {
@@ -43,8 +43,8 @@ extension ControlLoop {
         if self.view.nodesAwaitingRemoval.contains(name), let machine = self.nodes[name]?.machine,
             self.launches.reuse(machine, self.now)
         {
-            self.consolidation.drain(name)
+            self.scaleDowns.drain(name)
         }
-        self.perform(self.consolidation.keep(name))
+        self.perform(self.scaleDowns.keep(name))
     }
 }

@@ -119,11 +119,6 @@ struct NodeLaunches: Sendable {
         return true
     }
 
-    /// - Parameter time: Until when the pods on the launch's nodes are not moved.
-    mutating func rest(_ token: String, until time: WallTime) {
-        self.table[token]?.claim.restsUntilMillis = time.millis
-    }
-
     mutating func noteRetiring(_ machine: MachineID, of token: String) { self.table[token]?.retiring.insert(machine) }
 
     /// Backs off from a spot offering because one of its machines was or will be lost. On-demand machines are ignored:

@@ -19,7 +19,7 @@ struct SpotAvoidance: Sendable {
     /// Decides again for these pods and their gangs, or for all pods if the pools have changed.
     ///
     /// - Returns: The pods for which the answer has changed.
-    mutating func review(_ changed: Set<PodKey>, _ predecessors: Predecessors, _ view: ClusterView) -> [PodKey] {
+    mutating func review(_ changed: Set<PodKey>, _ view: ClusterView) -> [PodKey] {
         let hasSamePools = exchange(&self.pools, with: view.templates.declared) == view.templates.declared
         var (gangs, flipped) = (Set<PodGroupKey>(), [PodKey]())
         lazy var rule = view.spotRule
@@ -29,7 +29,7 @@ struct SpotAvoidance: Sendable {
             guard pod.state.node == nil, gang.map({ gangs.insert($0).inserted }) ?? true else { continue }
             let members = gang.map(view.stayingMembers) ?? [pod]
             var states = members.map(\.state).sorted { $0.key < $1.key }
-            for index in states.indices { predecessors.apply(to: &states[index]) }
+            for index in states.indices { view.history.apply(to: &states[index]) }
             let avoidsSpot = states.contains(where: \.usesDevices) && rule.avoidsSpot(states)
             let loners = states.filter { $0.stopCost.peerLoss == .goesOn }
             let lonersAvoidSpot = avoidsSpot && rule.avoidsSpot(loners)

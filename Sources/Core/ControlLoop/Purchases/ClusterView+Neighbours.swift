@@ -26,7 +26,7 @@ extension ClusterView {
     /// Whether only Karpenter ends the node. It waits for protected pods for as long as the claim's `terminationGracePeriod`
     /// allows, so Berth does not evict them.
     func isRetired(_ name: NodeName, by notice: InterruptedNodes.Notice) -> Bool {
-        notice.sources.subtracting([Taint.interruptionKey, InterruptedNodes.Notice.replacementSource]) == [
+        notice.sources.subtracting([Taint.interruptionKey]) == [
             NodeSignal.drainedByKarpenter
         ] || notice.isExpiry || self.isExpiring(name)
     }

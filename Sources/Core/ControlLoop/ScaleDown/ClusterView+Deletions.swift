@@ -21,7 +21,7 @@ extension ClusterView {
         guard !self.doubts(node), !self.isInUse(node.name) else { return nil }
         if self.deadNodes.isDead(node.name, self.configuration, self.now) { return .dead }
         let notice = self.interrupted.notices[node.name]
-        return notice.map { !$0.isForRepair && !$0.isForReplacement } == true ? .reclaimed : .empty
+        return notice?.isForRepair == false ? .reclaimed : .empty
     }
 
     /// Whether Berth cannot trust what it sees of the node: a watch is failing, or the node is one of many that are down.

@@ -32,6 +32,7 @@ struct IdleNodes {
                 return switch step {
                 case .emptying: .cancelEmptying(name)
                 case .draining: .keep(name)
+                case .replaced: node.refusesDisruption ? .cancelEmptying(name) : nil
                 case .cancelled: nil
                 }
             }

@@ -8,8 +8,17 @@ struct ScaleDowns: Sendable {
         case draining(taintedMillis: Instant?)
         /// The node's pods are moved away first.
         case emptying(Emptying)
+        case replaced(Replacement)
         /// A pod uses the node or is about to, or the scale-down was abandoned: the taint is removed.
         case cancelled
+
+        /// Whether `Moves` carries out this step.
+        var movesPods: Bool {
+            switch self {
+            case .emptying, .replaced: true
+            case .draining, .cancelled: false
+            }
+        }
     }
 
     private(set) var steps: [NodeName: Step] = [:]
@@ -32,6 +41,10 @@ struct ScaleDowns: Sendable {
 
     mutating func empty(_ name: NodeName, _ emptying: Emptying) { self.steps[name] = .emptying(emptying) }
 
+    mutating func replace(_ name: NodeName, _ replacement: Replacement) { self.steps[name] = .replaced(replacement) }
+
+    func isReplaced(_ name: NodeName) -> Bool { if case .replaced? = self.steps[name] { true } else { false } }
+
     mutating func cancel(_ name: NodeName) { self.steps[name] = .cancelled }
 
     /// Ends the node's scale-down: the node is used normally again, or its machine is being deleted.
@@ -42,16 +55,12 @@ struct ScaleDowns: Sendable {
         self.idleSince[name] = nil
     }
 
-    /// Notes a pod that may replace an evicted one.
-    ///
-    /// - Parameter known: What was known under the pod's name before.
-    mutating func noteReturn(of pod: ObservedPod, known: ObservedPod?) {
+    /// Notes a new pod, which may replace an evicted one.
+    mutating func noteReturn(of pod: PodState, _ gangs: GangDirectory) {
         for case (let name, .emptying(var emptying)) in self.steps where !emptying.returns.isEmpty {
-            let kind = AwaitedReturn.Kind(pod.state)
-            guard known?.uid != pod.uid || known.map({ AwaitedReturn.Kind($0.state) }) != kind,
-                let index = emptying.returns.firstIndex(where: { $0.kind == kind })
-            else { continue }
-            emptying.returns[index].arrived.insert(pod.state.key)
+            let workload = StandIn.Workload(of: pod, gangs)
+            guard let index = emptying.returns.firstIndex(where: { $0.workload == workload }) else { continue }
+            emptying.returns[index].arrived.insert(pod.key)
             self.steps[name] = .emptying(emptying)
         }
     }
@@ -65,7 +74,78 @@ struct ScaleDowns: Sendable {
     }
 
     /// - Parameter idle: All nodes that no pod uses or needs now.
-    mutating func noteIdle(_ idle: [NodeName: Instant]) { self.idleSince = idle }
+    mutating func noteIdle(_ idle: [NodeName: Instant], _ view: ClusterView) {
+        self.idleSince = idle.filter { name, _ in
+            view.nodes[name] != nil
+                && view.cluster.pods(on: name).allSatisfy { $0.state.isDaemonOrStaticPod || view.isLeaving($0) }
+        }
+    }
 
     mutating func noteUse(of name: NodeName) { self.idleSince[name] = nil }
+
+    /// Resumes the scale-down that an earlier process began, from the node's taint.
+    mutating func resume(_ node: NodeState, _ configuration: ControlLoopConfiguration, _ now: Instant) {
+        if let taint = node.replacementTaint {
+            let end = configuration.instant(at: WallTime(seconds: Int64(UInt32(clamping: taint.interruption?.0 ?? 0))))
+            self.replace(node.name, Replacement(end: min(max(end, now), now + Replacement.millis)))
+        } else if node.taints.contains(.emptying) {
+            self.empty(node.name, Emptying(isRemembered: true))
+        } else {
+            self.drain(node.name)
+        }
+    }
+
+    /// Cancels the scale-down of an empty node.
+    mutating func keep(_ name: NodeName) -> [Command] {
+        guard case .draining? = self.steps[name] else { return [] }
+        self.cancel(name)
+        // The node accepts pods again. If its taint was never written, no watch event will trigger a cycle.
+        return [.requestCycle]
+    }
+
+    mutating func delete(_ node: NodeState, _ view: ClusterView) -> [Command] {
+        self.finish(node.name)
+        guard let machine = node.machine, let token = view.launches.token(of: machine) else { return [] }
+        return [.delete(machine, token: token)]
+    }
+
+    /// Continues the scale-downs that move no pods, and ends those of machines that Berth no longer has.
+    mutating func step(_ writes: TaintWrites, _ view: ClusterView) -> [Command] {
+        var commands: [Command] = []
+        for (name, step) in self.steps.sorted(by: { $0.key < $1.key }) {
+            let phase = view.nodes[name].flatMap { node in
+                view.claim(of: node)?.machines.first { $0.id == node.machine }?.phase
+            }
+            guard let node = view.nodes[name], phase == .joined else {
+                self.steps[name] = phase != .leaving && view.nodes[name]?.replacementTaint != nil ? .cancelled : nil
+                continue
+            }
+            let isTainted = node.taints.contains { $0.key == Taint.scaleDown.key }
+            if step == .cancelled, !isTainted, node.replacementTaint == nil, !writes.isWriting(on: name) {
+                self.finish(name)
+            }
+            guard let tainted = self.noteTaint(of: name, isTainted: isTainted, view.now),
+                view.now >= tainted + view.configuration.settleMillis
+            else { continue }
+            if view.proofForDeleting(node) == nil {
+                self.cancel(name)
+                self.noteUse(of: name)
+            } else {
+                commands += self.delete(node, view)
+            }
+        }
+        return commands
+    }
+
+    /// When `step` or `Moves.step` has work to do.
+    func nextStep(_ configuration: ControlLoopConfiguration, _ now: Instant) -> Instant? {
+        self.steps.values.flatMap { step -> [Instant?] in
+            switch step {
+            case .draining(let tainted): [tainted.map { $0 + configuration.settleMillis }]
+            case .emptying(let emptying): emptying.deadlines(configuration)
+            case .replaced(let replacement): replacement.deadlines(configuration)
+            case .cancelled: []
+            }
+        }.compactMap(\.self).earliest(after: now)
+    }
 }

@@ -50,7 +50,7 @@ extension ClusterView {
     func impliedBudget(of service: ServiceKey, staying: Set<PodKey> = [], going: Set<PodKey> = []) -> ImpliedBudget {
         func serves(_ pod: PodState) -> Bool {
             guard let node = pod.node, !pod.isTerminating, self.nodes[node]?.isDown == false, !going.contains(pod.key),
-                self.interrupted.notices[node]?.isForReplacement != false
+                self.interrupted.notices[node] == nil
             else { return false }
             return self.decisions.evictions[pod.key] == nil || self.turns.pods.contains(pod.key)
                 || staying.contains(pod.key)

@@ -30,10 +30,9 @@ struct BasisCheck {
             self.mayBuy && !self.blocked.contains(NodeOffering.ID(pool: purchase.pool, key: purchase.offering))
         case .buyReplacement(_, let offering, _): self.mayBuy && !self.blocked.contains(offering)
         case .drain(let node, _), .beginEmptying(let node): self.mayGiveUp(node, view)
-        case .move(let move): self.mayGiveUp(move.node, view)
-        case .replace(let nodes, _): nodes.allSatisfy { self.mayGiveUp($0, view) }
+        case .move(let move): move.nodes.allSatisfy { self.mayGiveUp($0, view) }
         case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying,
-            .postponeNotices, .answer, .moveGang, .moveOffSpot, .makeRoom, .evict, .cleanUp:
+            .postponeNotices, .answer, .moveGang, .evict, .cleanUp:
             true
         }
     }

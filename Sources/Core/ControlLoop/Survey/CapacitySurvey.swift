@@ -19,8 +19,7 @@ struct CapacitySurvey: Sendable {
     struct Memory: Sendable {
         var templates: PoolTemplates
         var purchasing: Purchasing
-        var consolidation: Consolidation
-        var replacements: Replacements
+        var moves: Moves
         var recovery: GangRecovery
         var startTimeouts: StartTimeouts
         /// The delayed gangs that no move helps.

@@ -38,32 +38,23 @@ extension ClusterView {
                 grounds.answers[gang] = self.interrupted.answers[gang]
             }
         case .buyReplacement(let node, _, _), .beginEmptying(let node): self.addWithPods(node, to: &grounds)
-        case .replace(let nodes, let places):
-            for node in Set(nodes + places.map(\.node)) { self.addWithPods(node, to: &grounds) }
-            grounds.rules = [self.mayEvict(self.podsRestarting(on: nodes).map(\.state), for: .move, self.ledger())]
         case .drain(let node, let unused):
             self.addWithPods(node, to: &grounds)
             grounds.rules = unused.map { self.nodes[$0] != nil && !self.isInUse($0) }
         case .move(let move):
-            let keys = move.pods
-            self.addWithPods(move.node, to: &grounds)
-            self.addMembers(of: Set(keys.compactMap { self.pods[$0]?.state.group }), to: &grounds)
-            for target in Set(move.assignments.map(\.node)) { self.add(target, to: &grounds) }
-            grounds.rules = [
-                self.decisions.isEvicting, self.mayEvict(self.stayingPods(keys), for: .move, self.ledger()),
-            ]
-        case .moveOffSpot(let places):
-            for node in Set(places.map(\.node)) { self.addWithPods(node, to: &grounds) }
-            for pod in places.compactMap({ self.pods[$0.pod] }) { grounds.pods[pod.state.key] = self.facts(of: pod) }
-            grounds.rules = [self.mayEvict(self.stayingPods(places.map(\.pod)), for: .move, self.ledger())]
-        case .makeRoom(let move):
-            let moved = self.stayingPods(move.steps.map(\.pod))
-            for node in Set(move.places.map(\.node) + move.steps.flatMap { [$0.from, $0.to] }) {
+            let moved = self.stayingPods(move.pods)
+            let gang = move.room.map { self.gangs.groups(of: $0.gang).map(\.key) } ?? []
+            for pod in move.pods.compactMap({ self.pods[$0] }) { grounds.pods[pod.state.key] = self.facts(of: pod) }
+            for node in Set(move.places.map(\.node)) { self.add(node, to: &grounds) }
+            for node in Set(move.nodes + (move.room.map { $0.places + move.places } ?? []).map(\.node)) {
                 self.addWithPods(node, to: &grounds)
             }
-            self.addMembers(
-                of: Set(self.gangs.groups(of: move.gang).map(\.key) + moved.compactMap(\.group)), to: &grounds)
-            grounds.rules = [self.isBlind, self.mayEvict(moved, for: .move, self.ledger())]
+            self.addMembers(of: Set(gang + moved.compactMap(\.group)), to: &grounds)
+            let leaving = move.nodes.isEmpty ? nil : move.nodes
+            grounds.rules = [
+                self.isBlind, move.purpose == .emptying && self.decisions.isEvicting,
+                MoveCandidates(self).obstacle(to: moved, for: move.purpose, leaving: leaving) == nil,
+            ]
         case .answer: grounds.answers = self.interrupted.answers
         case .moveGang(let gang):
             grounds.answers[gang] = self.interrupted.answers[gang]
@@ -118,28 +109,28 @@ extension ClusterView {
     // MARK: Moves
 
     /// The pods that stay on the nodes to which others move.
-    private func neighbours(of move: Proposal.Move) -> [ObservedPod] {
-        let moved = Set(move.assignments.map(\.pod))
-        return Set(move.assignments.map(\.node)).flatMap(self.pods(on:)).filter { !moved.contains($0.state.key) }
+    private func neighbours(of move: Move) -> [ObservedPod] {
+        let moved = Set(move.places.map(\.pod))
+        return Set(move.places.map(\.node)).flatMap(self.pods(on:)).filter { !moved.contains($0.state.key) }
     }
 
     /// Whether the moved pods still fit on their planned nodes. Only these nodes are examined.
-    private func fits(_ move: Proposal.Move, beside neighbours: [ObservedPod]) -> Bool {
+    private func fits(_ move: Move, beside neighbours: [ObservedPod]) -> Bool {
         var states = neighbours.map { pod in
             var state = pod.state
             if let node = self.place(of: pod) { state.schedulingPhase = .bound(node) }
             if let assignment = self.decisions.assignment(of: state.key) { state.holdDevices(of: assignment) }
             return state
         }
-        for var state in move.assignments.compactMap({ self.pods[$0.pod]?.state }) {
+        for var state in move.places.compactMap({ self.pods[$0.pod]?.state }) {
             state.startAgain()
             states.append(state)
         }
         for index in states.indices { states[index].group = nil }
-        let nodes = Set(move.assignments.map(\.node)).compactMap { self.nodes[$0] }
+        let nodes = Set(move.places.map(\.node)).compactMap { self.nodes[$0] }
         let snapshot = ClusterSnapshot(nodes: nodes, pods: states, topology: self.topology)
         var solver = SolverState(snapshot)
-        for assignment in move.assignments {
+        for assignment in move.places {
             guard let pod = snapshot.podIndex(of: assignment.pod), let node = snapshot.nodeIndex(of: assignment.node),
                 let place = solver.fit(pod, on: node)
             else { return false }
@@ -156,7 +147,7 @@ extension Proposal {
         case .buy(let purchase, _): purchase.pods
         case .confirmLaunch(_, let pods), .evict(_, _, let pods): pods
         case .buyReplacement, .dropLaunch, .retryUnusableOfferings, .noteIdle, .drain, .keep, .beginEmptying,
-            .cancelEmptying, .move, .replace, .postponeNotices, .answer, .moveGang, .moveOffSpot, .makeRoom, .cleanUp:
+            .cancelEmptying, .move, .postponeNotices, .answer, .moveGang, .cleanUp:
             []
         }
     }

@@ -20,7 +20,7 @@ extension ControlLoop {
             partialGangs: self.partialGangs)
         self.published = analysis.published(
             self.recovery.addingStuckPods(plan, analysis.snapshot, view), cycle: self.cycleCount, capacity,
-            moves: self.moves.inProgress, view)
+            moves: self.moves.forGangs.inProgress, view)
         if exchange(&self.holds.spares, with: analysis.spares) != analysis.spares { self.outbox.requestCycle() }
         let hasProbation: Bool = self.health.hasProbation
         if self.precautions.adopt(analysis.precautions, after: analysis.outcome.plan, hasProbation: hasProbation) {
@@ -39,7 +39,7 @@ extension ControlLoop {
         let hasSamePools = self.templates.declared == basis.pools
         if hasSamePools { self.templates.adoptLessons(of: memory.templates) }
         let check: BasisCheck = BasisCheck(basis, hasSamePools: hasSamePools, self.view, now)
-        self.moves.endDelay(of: memory.searchedGangs)
+        self.moves.forGangs.endDelay(of: memory.searchedGangs)
         if !memory.searchedGangs.isEmpty { self.outbox.requestCycle() }
         var isStale = false
         for step in survey.steps {
@@ -55,8 +55,8 @@ extension ControlLoop {
             if let proposal { self.accept(proposal) } else { isStale = true }
         }
         self.purchasing = memory.purchasing
-        self.replacements = memory.replacements
-        self.consolidation.adopt(memory.consolidation, isStale: isStale, now)
+        self.moves.cheaperNodes = memory.moves.cheaperNodes
+        self.moves.emptying.adopt(memory.moves.emptying, isStale: isStale)
         self.recovery.adopt(memory.recovery)
         self.startTimeouts.adopt(memory.startTimeouts)
         if self.budgets != basis.budgets { self.recovery.budgetsChanged(now) }
@@ -79,38 +79,19 @@ extension ControlLoop {
                 needsEFA: self.pods(on: node).contains(where: \.state.needsEFA),
                 labels: self.nodes[node]?.labels ?? [:],
                 self.poolView)
-        case .replace(let nodes, let places):
-            self.holds.keep(places, forPodsEvictedAt: self.now + InterruptedNodes.Notice.replacementMillis, self.view)
-            self.perform(self.interruptions.replace(nodes, self.view))
         case .confirmLaunch(let token, _): self.launches.note(token, isWanted: true)
         case .dropLaunch(let token): self.launches.note(token, isWanted: false)
         case .retryUnusableOfferings: self.launches.retryUnusable(after: self.templates.revisions)
-        case .noteIdle(let idle): self.consolidation.noteIdle(idle, self.view)
-        case .drain(let node, _): self.consolidation.drain(node)
+        case .noteIdle(let idle): self.scaleDowns.noteIdle(idle, self.view)
+        case .drain(let node, _): self.scaleDowns.drain(node)
         case .keep(let node): self.keep(node)
-        case .beginEmptying(let node): self.consolidation.beginEmptying(node)
-        case .cancelEmptying(let node): self.perform(self.consolidation.cancelEmptying(node, self.view))
-        case .move(let move):
-            let notice = Evictions.noticeMillis(for: self.stayingPods(move.pods))
-            if notice > 0 || move.pods.contains(where: { self.pods[$0]?.replica != nil }) {
-                self.holds.keep(move.assignments, forPodsEvictedAt: self.now + notice, self.view)
-            }
-            self.perform(self.consolidation.carryOut(move, self.view))
+        case .beginEmptying(let node): self.scaleDowns.empty(node, Emptying())
+        case .cancelEmptying(let node): self.perform(self.moves.cancel(on: node, &self.scaleDowns, self.view))
+        case .move(let move): self.perform(self.moves.begin(move, &self.holds, &self.scaleDowns, self.view))
         case .postponeNotices: self.perform(self.interruptions.postpone(self.view))
         case .answer(let answers): self.perform(self.interruptions.answer(answers, self.view))
         case .moveGang(let gang): self.perform(self.interruptions.move(gang, self.view))
-        case .moveOffSpot(let places):
-            self.holds.keep(places, forPodsEvictedAt: self.now, self.view)
-            self.evict([self.anchorMoves.begin(places, self.view)])
         case .cleanUp(let needs): self.cleanups.replace(by: needs, self.now)
-        case .makeRoom(let move):
-            let pods = move.steps.map(\.pod)
-            self.moves.begin(move, self.view)
-            self.outbox.requestCycle()
-            self.holds.keep(
-                move.steps.map { Assignment(pod: $0.pod, node: $0.to) },
-                forPodsEvictedAt: self.now + Evictions.noticeMillis(for: self.stayingPods(pods)), self.view)
-            self.evict([Eviction(pods.map { ($0, .moved(for: move.gang)) }) { $1 }])
         case .evict(let reasons, _, _): self.evict([reasons])
         }
     }

@@ -19,7 +19,9 @@ extension ControlLoop {
             time: now, snapshot: snapshot, outcome: outcome, survey: survey,
             unbound: self.unboundPods(booked: self.kept.decided.bookings),
             impairedGangs: self.impairedGangs.find(on: self.health.unhealthyNodes, outcome.plan, self.view),
-            anchors: self.view.anchors, spares: self.holds.spares, precautions: self.precautions)
+            anchors: self.view.anchors,
+            moveObstacles: self.configuration.planner.searchesFixes ? MoveCandidates(self.view).obstacles() : [:],
+            spares: self.holds.spares, precautions: self.precautions)
     }
 
     /// Works out what to buy, scale down and evict. It may run on another thread, on a copy of the loop.
@@ -33,18 +35,22 @@ extension ControlLoop {
         guard self.isLeader else {
             var decision = view.previewPurchases(plan, snapshot, self.purchasing)
             if self.configuration.isDryRun {
-                decision.gangMove = self.moves.survey(plan, snapshot, on: self.compiled, bought: decision, view)
+                decision.gangMove = self.moves.forGangs.survey(
+                    plan, snapshot, on: self.compiled, bought: decision, view)
             }
             return CapacitySurvey(decision: decision)
         }
-        var searchedGangs = self.moves.delayedGangs(now)
+        var searchedGangs = self.moves.forGangs.delayedGangs(now)
         var draft = Draft(loop: self)
         draft.loop.lastMillis = now
         var decision = CapacityDecision()
         do throws(RefusedPlan) {
             decision = try draft.survey(plan, snapshot, isNews: isNews)
-            if let move = draft.loop.moves.survey(plan, snapshot, on: self.compiled, bought: decision, draft.view) {
-                draft.add([.makeRoom(move)])
+            if let move = draft.loop.moves.forGangs.survey(
+                plan, snapshot, on: self.compiled, bought: decision, draft.view)
+            {
+                let places = move.steps.map { Assignment(pod: $0.pod, node: $0.to) }
+                draft.add([.move(Move(purpose: .gang, places: places, room: move))])
                 searchedGangs = []
             }
         } catch {
@@ -52,14 +58,14 @@ extension ControlLoop {
         }
         draft.add(draft.loop.cleanups.survey(plan, after: decision.purchases, draft.view))
         draft.loop.purchasing.scheduleSurvey(draft.view)
-        draft.loop.consolidation.scheduleSurvey(draft.view)
+        draft.loop.moves.emptying.scheduleSurvey(draft.view)
         let basis = CapacitySurvey.Basis(
             pools: self.templates.declared, budgets: self.budgets, tokens: Set(self.launches.byToken.keys),
             tokenCount: self.launches.tokenCount, blocked: self.launches.backoff.blocked(atSeconds: now.seconds),
             leeways: draft.steps.contains(where: \.proposal.givesUpNode) ? view.leeways : [:])
         let memory = CapacitySurvey.Memory(
-            templates: draft.loop.templates, purchasing: draft.loop.purchasing, consolidation: draft.loop.consolidation,
-            replacements: draft.loop.replacements, recovery: draft.loop.recovery,
+            templates: draft.loop.templates, purchasing: draft.loop.purchasing, moves: draft.loop.moves,
+            recovery: draft.loop.recovery,
             startTimeouts: draft.loop.startTimeouts,
             searchedGangs: searchedGangs)
         return CapacitySurvey(decision: decision, steps: draft.steps, lead: (basis, memory))
@@ -102,7 +108,7 @@ private struct Draft {
         self.add([self.loop.interruptions.survey(snapshot, self.view)])
         self.loop.templates.learn(from: self.view.seenNodes(snapshot))
         self.loop.templates.learn(from: self.loop.launches.market)
-        let anchors = self.loop.anchorMoves.replicas(self.view)
+        let anchors = AnchorMoves.replicas(self.view)
         let anchorPods = Set(anchors.joined().map(\.key))
         let outlook = try Outlook(plan, snapshot, movingOffSpot: anchorPods, self.view)
         self.loop.recovery.noteGangsOnTheirWay(outlook)
@@ -141,13 +147,13 @@ private struct Draft {
         self.add(AnchorMoves.survey(anchors, outlook, self.view))
         let reserved = outlook.nodesForRunningPods(self.view).union(promised)
         let isBuying = purchases?.purchases.isEmpty == false
-        self.add(try self.loop.consolidation.survey(plan, snapshot, besides: reserved, isBuying: isBuying, self.view))
+        self.add(try self.loop.moves.emptying.survey(plan, snapshot, besides: reserved, isBuying: isBuying, self.view))
         self.add(
-            try self.loop.replacements.survey(
-                plan, snapshot, besides: reserved, mayBuy: !isLimited, isNews: isNews, self.view))
+            try self.loop.moves.cheaperNodes.survey(
+                plan, snapshot, besides: reserved, isNews: isNews, self.view))
 
         var decision = outlook.decision(purchases, self.view)
-        decision.keptNodes = self.loop.consolidation.keptNodes(self.view)
+        decision.keptNodes = self.loop.moves.emptying.keptNodes(self.view)
         return decision
     }
 }

@@ -28,6 +28,7 @@ struct FutureCluster {
                 // The node is usable: if a pod needs it, the scale-down is cancelled and the taint is removed.
                 case .draining, .cancelled: true
                 case .emptying: opensEmptying
+                case .replaced: false
                 }
             if isOpen { nodes[name]?.taints.removeAll { $0.key == Taint.scaleDown.key } }
         }

@@ -30,11 +30,9 @@ enum Proposal: Sendable {
     case keep(NodeName)
     /// Closes a node, so that its pods can be moved.
     case beginEmptying(NodeName)
+    /// Opens a node again whose pods were to be moved.
     case cancelEmptying(NodeName)
-    /// Evicts the pods of a node that is being emptied, and the other members of their gangs.
     case move(Move)
-    /// Gives notice to nodes whose cheaper replacements have joined.
-    case replace([NodeName], places: [Assignment])
 
     // MARK: Interruptions
 
@@ -44,8 +42,6 @@ enum Proposal: Sendable {
     case answer([PodGroupKey: InterruptionAnswer])
     /// Moves a gang as a whole, because its lost members cannot be replaced.
     case moveGang(PodGroupKey)
-    /// Evicts a replica, whose successor takes these places as its service's anchor.
-    case moveOffSpot([Assignment])
 
     // MARK: Capacity that is held without use
 
@@ -55,32 +51,18 @@ enum Proposal: Sendable {
     ///   - groups: The leaf groups of the gang that is restarted; empty if none is.
     ///   - waiting: Pending pods that would get the freed capacity; empty if the eviction helps without any.
     case evict(Eviction, groups: [PodGroupKey], waiting: [PodKey])
-    /// Moves running work for a gang.
-    case makeRoom(GangMove)
     /// Replaces the pods that need a cleanup.
     case cleanUp([Cleanups.Need])
 
-    struct Move: Sendable {
-        var node: NodeName
-        /// Where the evicted pods fit.
-        var assignments: [Assignment]
-        /// How long the pods' Jobs wait before they create new pods.
-        var jobWaitMillis: Int64
-        /// Bought nodes that no pod uses.
-        var idle: Set<NodeName>
-        /// Evicted pods that fit nowhere else, and for which another autoscaler will buy a node.
-        var leftToAutoscaler: [PodKey] = []
-
-        var pods: [PodKey] { self.assignments.map(\.pod) + self.leftToAutoscaler }
-    }
 }
 
 extension Proposal {
     var givesUpNode: Bool {
         switch self {
-        case .drain, .beginEmptying, .move, .replace: true
+        case .drain, .beginEmptying: true
+        case .move(let move): !move.nodes.isEmpty
         case .buy, .buyReplacement, .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep,
-            .cancelEmptying, .postponeNotices, .answer, .moveGang, .moveOffSpot, .makeRoom, .evict, .cleanUp:
+            .cancelEmptying, .postponeNotices, .answer, .moveGang, .evict, .cleanUp:
             false
         }
     }

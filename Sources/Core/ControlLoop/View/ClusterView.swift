@@ -11,6 +11,7 @@ struct ClusterView: PodLocations {
     let cluster: ObservedState
     let decisions: PodDecisions
     let scaleDowns: ScaleDowns
+    let history: WorkHistory
     let deadNodes: DeadNodes
     let turns: ServiceTurns
     let pinned: PinnedPods
@@ -96,7 +97,9 @@ struct ClusterView: PodLocations {
     /// Whether the launch still waits for the pods of the node that it replaces. It waits no longer than a machine may
     /// take to join, and not for pods that an annotation keeps.
     func awaitsMove(_ launch: Launch) -> Bool {
-        guard let node = launch.claim.replaces, self.nodes[node] != nil, self.interrupted.notices[node] == nil else {
+        guard let node = launch.claim.replaces, self.nodes[node] != nil, self.interrupted.notices[node] == nil,
+            !self.scaleDowns.isReplaced(node)
+        else {
             return false
         }
         return self.now < self.launches.joinDeadline(launch) && self.nodes[node]?.refusesDisruption == false

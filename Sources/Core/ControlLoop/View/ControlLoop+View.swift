@@ -11,14 +11,14 @@ extension ControlLoop: PodLocations {
     func view(at now: Instant) -> ClusterView {
         ClusterView(
             configuration: self.configuration, now: now, cluster: self.cluster, decisions: self.decisions,
-            scaleDowns: self.scaleDowns, deadNodes: self.deadNodes, turns: self.turns, pinned: self.pinned,
+            scaleDowns: self.scaleDowns, history: self.moves.history, deadNodes: self.deadNodes, turns: self.turns,
+            pinned: self.pinned,
             pausedControllers: self.pausedControllers, templates: self.templates, launches: self.launches,
             interrupted: self.interrupted)
     }
 
     var poolView: PoolView { PoolView(cluster: self.cluster, templates: self.templates, now: self.now) }
 
-    var scaleDowns: ScaleDowns { self.consolidation.scaleDowns }
     var interrupted: InterruptedNodes { self.interruptions.nodes }
     var turns: ServiceTurns { self.evictions.turns }
     var pinned: PinnedPods { self.recovery.pinned }

@@ -11,7 +11,7 @@ extension ObjectKind {
     static let pod = ObjectKind("Pod", plural: "pods", readAs: Pod.self)
     static let limitRange = ObjectKind("LimitRange", plural: "limitranges", isWatched: false, readAs: LimitRange.self)
     static let resourceQuota = ObjectKind(
-        "ResourceQuota", plural: "resourcequotas", isWatched: false, readAs: ResourceQuota.self)
+        "ResourceQuota", plural: "resourcequotas", readAs: ResourceQuota.self)
     static let priorityClass = ObjectKind(
         "PriorityClass.scheduling.k8s.io", plural: "priorityclasses", isClusterWide: true, readAs: PriorityClass.self)
     static let budget = ObjectKind(
@@ -49,7 +49,7 @@ extension ObjectKind {
 
     /// The core kinds are listed from a cluster in this order, so pods come after the objects that they refer to.
     static let basic: [ObjectKind] = [
-        .namespace, .volume, .volumeClaim, .node, .pod, .limitRange, .resourceQuota, .priorityClass, .budget,
+        .namespace, .volume, .volumeClaim, .resourceQuota, .node, .pod, .limitRange, .priorityClass, .budget,
         .runtimeClass, .storageClass, .csiNode, .csiDriver, .storageCapacity, .resourceSlice, .deviceClass,
         .deviceTaintRule, .resourceClaim, .resourceClaimTemplate, .computeDomain, .nodeResourceTopology,
     ]

@@ -17,29 +17,14 @@ struct MovesForGangs: Sendable {
         var hasEvicted: Bool = false
     }
 
-    /// A pod that was evicted. Its successor has another name, but the same owner and requests.
-    private struct Evicted: Hashable {
-        let namespace: String
-        let controller: String?
-        let requests: ResourceAmounts
-
-        init(_ pod: PodState) {
-            (self.namespace, self.controller, self.requests) = (pod.key.namespace, pod.controllerName, pod.requests)
-        }
-    }
-
     private var active: [PodGroupKey: Progress] = [:]
     /// Until when each gang that would start spread waits for the search.
     private var delays: [PodGroupKey: Instant] = [:]
     /// Until when no further pods are moved for each gang.
     private var pauses: [PodGroupKey: Instant] = [:]
-    private var evicted: [Evicted: Instant] = [:]
-    private var nextSweep: Instant = .min
 
     /// The longest wait for a search.
     private static let delayMillis: Int64 = 15_000
-    /// A pod that was created this long before a move may be a successor, because clocks differ.
-    private static let clockErrorMillis: Int64 = 5000
 
     var isIdle: Bool { self.active.isEmpty && self.delays.isEmpty }
     var deadlines: [Instant] { self.isIdle ? [] : self.active.values.map(\.end) + self.delays.values }
@@ -119,34 +104,10 @@ struct MovesForGangs: Sendable {
     /// Ends the reservation of the gang, because a pod is not moved after all.
     mutating func cancel(for gang: PodGroupKey) { self.active[gang] = nil }
 
-    /// Call it for any eviction, unless the pod is interrupted. After a change of the leader, nothing else says which pods were moved.
-    ///
-    /// - Parameter gang: For which the pod is moved. It keeps its reservation while pods go in turns.
-    mutating func noteEviction(
-        of pod: PodState, for gang: PodGroupKey? = nil, _ configuration: ControlLoopConfiguration, _ now: Instant
-    ) {
-        if let gang {
-            self.active[gang]?.end = now + configuration.leavingMillis
-            self.active[gang]?.hasEvicted = true
-            self.pauses[gang] = now + configuration.restMillis
-        }
-        let moves = configuration.planner.queue.moves
-        guard pod.usesDevices, moves == .enabled || moves == .withCheckpoints && pod.stopCost.checkpointSeconds != nil
-        else { return }
-        if now >= self.nextSweep {
-            self.evicted = self.evicted.filter { now < $0.value + configuration.restMillis }
-            self.nextSweep = now + configuration.restMillis
-        }
-        self.evicted[Evicted(pod)] = now
-    }
-
-    /// The successor of an interrupted pod does not rest, because it may have to return to spot.
-    mutating func noteInterruption(of pod: PodState) { self.evicted[Evicted(pod)] = nil }
-
-    /// Whether the pod may replace one that was moved recently. Such a pod is marked when it is placed.
-    func maySucceedMovedPod(_ pod: PodState, _ configuration: ControlLoopConfiguration, _ now: Instant) -> Bool {
-        guard !self.evicted.isEmpty, let time = self.evicted[Evicted(pod)] else { return false }
-        return now < time + configuration.restMillis
-            && configuration.instant(at: WallTime(seconds: pod.creationSeconds)) >= time - Self.clockErrorMillis
+    /// The gang keeps its reservation while pods go in turns.
+    mutating func noteEviction(for gang: PodGroupKey, _ configuration: ControlLoopConfiguration, _ now: Instant) {
+        self.active[gang]?.end = now + configuration.leavingMillis
+        self.active[gang]?.hasEvicted = true
+        self.pauses[gang] = now + configuration.restMillis
     }
 }

@@ -16,7 +16,7 @@ extension ClusterView {
         return nodes.sorted()
     }
 
-    private func workPods(on name: NodeName) -> [ObservedPod] {
+    func workPods(on name: NodeName) -> [ObservedPod] {
         self.pods(on: name).filter { !$0.state.isDaemonOrStaticPod && $0.state.standIn == nil }
     }
 
@@ -52,13 +52,11 @@ extension ClusterView {
                 workload.staying[node.name] = node.zone
                 continue
             }
-            guard let offering = self.offering(of: claim), !node.refusesDisruption,
-                self.templates.pool(named: claim.pool)?.movesPods == true
-            else { return nil }
+            guard let offering = self.offering(of: claim) else { return nil }
             workload.bought.append((self.owned(node, by: claim), offering))
         }
         workload.pods = self.podsRestarting(on: workload.bought.map(\.node.name)).map(\.state)
-        return workload.bought.isEmpty || workload.pods.isEmpty || !self.nodesAllowMove(of: workload.pods)
+        return workload.bought.isEmpty || workload.pods.isEmpty || self.obstacle(onNodesOf: workload.pods) != nil
             ? nil : workload
     }
 
@@ -72,14 +70,8 @@ extension ClusterView {
         let minRunMillis = self.configuration.planner.queue.minRunSeconds.multipliedSaturated(by: 1000)
         return max(
             oldest + self.configuration.consolidateMillis, youngest + max(minRunMillis, self.poolDelayMillis(of: node)),
-            self.restEnd(of: pods.compactMap { self.pods[$0.key] }),
+            self.restEnd(of: pods, for: .cheaperNodes),
             self.replicas(among: pods).replicas.map(self.loadEnd).max() ?? .min)
-    }
-
-    /// How many more nodes the pools' disruption budgets allow to be replaced. Pools without a budget are left out.
-    var nodeBudgets: [String: Int] {
-        self.templates.pools.contains { !$0.disruptionBudgets.isEmpty }
-            ? self.scaleDownLimits(for: .underutilized).nodeBudgets : [:]
     }
 
     /// The work that a launch was bought for, with as many nodes to replace as the launch can.
@@ -97,31 +89,8 @@ extension ClusterView {
         return areUsable && nodes.count >= claim.minCount ? nodes : nil
     }
 
-    /// Whether the pods of a node with Berth's own notice may go: their replacement is still there, and nothing protects
-    /// them. A gang that has begun to leave does not need its replacement for that.
-    ///
-    /// - Parameter evicted: Pods whose eviction the view does not show yet.
-    func mayFinishReplacement(of name: NodeName, after evicted: Set<PodKey>) -> Bool {
-        let stays = { (pod: ObservedPod) in !self.isLeaving(pod) && !evicted.contains(pod.state.key) }
-        let own = self.workPods(on: name).filter(stays)
-        guard !own.isEmpty else { return true }
-        let nodes = self.nodesRestarting(with: name)
-        let noticed = nodes.filter { self.interrupted.notices[$0]?.isForReplacement == true }
-        let isReady = self.launches.all.map(\.claim).contains { claim in
-            claim.replaces.map(nodes.contains) == true
-                && self.readyNodes(of: claim)?.count ?? -1 >= min(claim.count, noticed.count)
-        }
-        var ledger = self.ledger()
-        ledger.spend(self.stayingPods(evicted))
-        return (isReady || own.compactMap { self.gangs.gang(of: $0.state) }.contains(where: self.isBelowMinimum))
-            && !noticed.contains { self.nodes[$0]?.refusesDisruption == true }
-            && self.mayEvict(self.podsRestarting(on: noticed).filter(stays).map(\.state), for: .move, ledger)
-    }
 }
 
 extension ReplacementPlanner.Workload {
-    /// - Parameter budgets: See `ClusterView.nodeBudgets`.
-    func isWithin(_ budgets: [String: Int]) -> Bool {
-        budgets.allSatisfy { pool, budget in self.bought.count { $0.node.pool == pool } <= max(0, budget) }
-    }
+    var nodes: [NodeName] { self.bought.map(\.node.name) }
 }

@@ -9,7 +9,7 @@ extension Consolidation {
         var idle: [NodeName: LaunchClaim] = [:]
         for launch in view.launches.all where launch.claim.machines(.expected).isEmpty {
             for machine in launch.claim.machines(.joined) {
-                guard let node = view.cluster.node(of: machine), self.scaleDowns[node.name] == nil,
+                guard let node = view.cluster.node(of: machine), view.scaleDowns[node.name] == nil,
                     view.interrupted.notices[node.name] == nil, !view.awaitsMove(launch)
                 else { continue }
                 idle[node.name] = launch.claim
@@ -39,7 +39,7 @@ extension Consolidation {
     private func reasonsToKeep(
         _ node: NodeState, in pool: NodePool?, budget: Int?, _ view: ClusterView
     ) -> [KeptNode.Reason] {
-        guard let since = self.scaleDowns.idleSince[node.name], view.now >= since + view.idleMillis(of: node.name)
+        guard let since = view.scaleDowns.idleSince[node.name], view.now >= since + view.idleMillis(of: node.name)
         else { return [] }
         guard let pool else { return [.init(.poolRemoved)] }
         if node.refusesDisruption { return [.init(.annotation)] }
@@ -52,7 +52,7 @@ extension Consolidation {
     private func reasonsToKeep(
         _ pods: [ObservedPod], on node: NodeState, _ ledger: EvictionLedger, _ view: ClusterView
     ) -> [KeptNode.Reason] {
-        guard let since = self.history.occupancy[node.name]?.sinceMillis,
+        guard let since = self.state.occupancy[node.name]?.sinceMillis,
             view.now >= since + view.consolidateMillis(of: node.name)
         else { return [] }
         if node.refusesDisruption { return [.init(.annotation)] }
@@ -68,7 +68,7 @@ extension Consolidation {
         }
         let pool = view.claim(of: node).flatMap { claim in view.templates.pool(named: claim.pool) }
         if pool?.movesPods == false { return [.init(.whenEmpty)] }
-        guard self.history.tried.contains(node.name) else { return [] }
+        guard self.state.tried.contains(node.name) else { return [] }
         return sorted.map { .init(.noRoomElsewhere, pod: $0.state.key) }
     }
 

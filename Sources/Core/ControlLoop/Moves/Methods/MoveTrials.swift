@@ -17,8 +17,9 @@ struct MoveTrials {
         self.planner = ConsolidationPlanner(configuration: view.lookingAhead)
         self.planner.lostWorkHours = view.configuration.interruptions.lostWorkHours
         self.planner.restartHours = view.configuration.interruptions.restartHours
-        self.planner.mayMove = { [ledger = view.ledger()] in
-            view.mayEvict($0, for: .move, ledger) && view.nodesAllowMove(of: $0)
+        // The planner counts the pools' budgets itself.
+        self.planner.mayMove = { [candidates = MoveCandidates(view)] in
+            candidates.obstacle(to: $0, for: .emptying, leaving: []) == nil
         }
     }
 
@@ -29,7 +30,7 @@ struct MoveTrials {
     }
 
     /// The move of all pods off a node that is being emptied; nil if they must stay.
-    func move(off name: NodeName) throws(RefusedPlan) -> Proposal.Move? {
+    func move(off name: NodeName) throws(RefusedPlan) -> Move? {
         guard let node = self.view.nodes[name], let claim = self.view.claim(of: node) else { return nil }
         // The node already counts as being scaled down. Add it back to the pool's count and budget, so that the trial
         // does not count its removal twice.
@@ -40,13 +41,9 @@ struct MoveTrials {
         let owned = self.view.owned(node, by: claim)
         guard let move = try self.move(off: owned, limits, pools) else {
             let pods = self.podsForAutoscaler(on: owned, limits, pools)
-            guard !pods.isEmpty else { return nil }
-            return Proposal.Move(node: name, assignments: [], jobWaitMillis: 0, idle: [], leftToAutoscaler: pods)
+            return pods.isEmpty ? nil : Move(purpose: .emptying, places: [], nodes: [name], unplaced: pods)
         }
-        let moved = move.moves.compactMap { self.view.pods[$0.pod]?.state }
-        let waitMillis = Int64(JobLosses(self.snapshot.pods).waitSeconds(afterEvicting: moved)) * 1000
-        let idle = limits.closedNodes.intersection(self.view.boughtNodes).subtracting(self.view.nodesInUse())
-        return Proposal.Move(node: name, assignments: move.moves, jobWaitMillis: waitMillis, idle: idle)
+        return Move(purpose: .emptying, places: move.moves, nodes: [name])
     }
 
     /// The pods of a node with accelerators, if all of them may be evicted for another autoscaler to serve; otherwise

@@ -2,13 +2,12 @@ import CapacityPlanner
 import SchedulingCycle
 import SchedulingModel
 
-/// Moves work to cheaper nodes, above all back to spot.
+/// Finds cheaper nodes for running work, above all back on spot.
 ///
 /// 1. Berth buys the new nodes in one launch, whose claim names one of the old nodes. `Holds` keeps them for the work.
-/// 2. When all have joined and the pods still fit, the old nodes get a notice from Berth itself.
-/// 3. `Interruptions` then tells the pods to write a checkpoint, evicts them together, and deletes the old machines.
+/// 2. When all have joined and the pods still fit, the move is proposed.
 ///
-/// The claim and the nodes' taints record each step, so a restarted process goes on. This type changes only in surveys.
+/// This type changes only in surveys.
 struct Replacements: Sendable {
     /// When a replacement may next pay without any event.
     private(set) var nextSurvey: Instant?
@@ -31,10 +30,9 @@ struct Replacements: Sendable {
 
     /// - Parameters:
     ///   - reserved: Nodes that other pods will need. They are not replaced.
-    ///   - mayBuy: False while a limit of the pools keeps pods waiting.
     ///   - isNews: Whether the cluster may have changed since the last survey.
     mutating func survey(
-        _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, mayBuy: Bool, isNews: Bool,
+        _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, isNews: Bool,
         _ view: ClusterView
     ) throws(RefusedPlan) -> [Proposal] {
         self.pauseEnds = self.pauseEnds.filter { $0.value > view.now }
@@ -51,7 +49,7 @@ struct Replacements: Sendable {
         let open = view.launches.all.filter { $0.isUnderWay || view.awaitsMove($0) }
         let busy = Set(open.compactMap(\.claim.replaces).flatMap(view.nodesRestarting))
         let room = max(Self.concurrentCount, view.boughtNodes.count / 10) - awaiting.count
-        guard mayBuy, room > 0 else { return moves.compactMap(\.self) }
+        guard room > 0 else { return moves.compactMap(\.self) }
         return try moves.compactMap(\.self) + self.purchases(atMost: room, besides: reserved.union(busy), busy, &trials)
     }
 
@@ -60,7 +58,7 @@ struct Replacements: Sendable {
         let view = trials.view
         guard let new = view.readyNodes(of: claim),
             var workload = view.workload(replacedBy: claim),
-            view.mayEvict(workload.pods, for: .move, view.ledger()), workload.isWithin(view.nodeBudgets)
+            MoveCandidates(view).obstacle(to: workload.pods, for: .cheaperNodes, leaving: workload.nodes) == nil
         else { return nil }
         workload.anchorNodes = trials.anchorNodes(for: workload) ?? []
         guard
@@ -72,7 +70,7 @@ struct Replacements: Sendable {
                 view.now + (workload.anchorNodes.isEmpty ? view.configuration.restMillis : Self.pauseMillis)
             return nil
         }
-        return .replace(workload.bought.map(\.node.name), places: places)
+        return .move(Move(purpose: .cheaperNodes, places: places, nodes: workload.nodes))
     }
 
     private mutating func purchases(
@@ -84,10 +82,14 @@ struct Replacements: Sendable {
             .union(view.launches.backoff.broken(atSeconds: view.now.seconds))
         var pools = view.countedPools.blocking(blocked)
         var (proposals, seen, trialCount) = ([Proposal](), Set<NodeName>(), 0)
-        var going = Departures(view)
-        going.add(busy.sorted(), view)
-        going.addPods(
-            on: view.interrupted.notices.filter { $1.isForReplacement && !busy.contains($0) }.map(\.key), view)
+        var (candidates, leaving) = (MoveCandidates(view), view.leavingCounts)
+        func expectMove(off nodes: [NodeName]) {
+            candidates.add(nodes)
+            for name in nodes where view.interrupted.notices[name] == nil && !view.scaleDowns.isReplaced(name) {
+                if let pool = view.nodes[name].flatMap(view.claim)?.pool { leaving[pool, default: 0] += 1 }
+            }
+        }
+        expectMove(off: busy.union(view.scaleDowns.steps.keys.filter(view.scaleDowns.isReplaced)).sorted())
         for first in view.nodesWithCheaperOfferings where !seen.contains(first) {
             let nodes = view.nodesRestarting(with: first)
             seen.formUnion(nodes)
@@ -100,25 +102,28 @@ struct Replacements: Sendable {
             }
             // Only the snapshot has the runs that the pods have lost.
             workload.pods = workload.pods.map(trials.planned)
-            let offers = planner.offers(for: workload, pools: pools, leaving: going.counts, atSeconds: view.wallSeconds)
+            let offers = planner.offers(for: workload, pools: pools, leaving: leaving, atSeconds: view.wallSeconds)
             guard !offers.isEmpty else {
+                if candidates.going.isEmpty, leaving.values.allSatisfy({ $0 == 0 }),
+                    let move = try self.moveAtLimit(of: workload, pools, candidates, &trials)
+                {
+                    return [.move(move)]
+                }
                 // Look again if the move will pay within half the period over which savings are counted.
                 let later = view.wallSeconds + view.configuration.restMillis / 2000
-                let isYoung = !planner.offers(for: workload, pools: pools, leaving: going.counts, atSeconds: later)
+                let isYoung = !planner.offers(for: workload, pools: pools, leaving: leaving, atSeconds: later)
                     .isEmpty
                 self.look(at: isYoung ? view.now + Self.lookMillis : nil, or: unblocked)
                 if !view.launches.market.evidence.isEmpty { self.look(at: view.now + Self.fadeMillis) }
                 continue
             }
-            guard workload.isWithin(going.budgets),
-                view.mayEvict(workload.pods, for: .move, going.ledger, going: going.pods)
-            else {
+            guard candidates.obstacle(to: workload.pods, for: .cheaperNodes, leaving: workload.nodes) == nil else {
                 continue
             }
             if let others = trials.anchorNodes(for: workload) {
                 self.look(at: view.now + Self.anchorMillis)
                 // Two moves could count on each other's nodes.
-                guard going.pods.isDisjoint(with: trials.anchors) else { continue }
+                guard candidates.going.isDisjoint(with: trials.anchors) else { continue }
                 workload.anchorNodes = others.subtracting(closed)
             }
             guard trialCount < Self.trialsPerSurvey, proposals.count < limit else {
@@ -135,41 +140,42 @@ struct Replacements: Sendable {
             proposals.append(
                 .buyReplacement(of: first, offer.offering.id, count: (offer.minCount ?? offer.count)...offer.count))
             pools.add(offer.count, of: offer.offering, toPoolAt: pool)
-            going.add(nodes, view)
+            expectMove(off: nodes)
         }
         return proposals
     }
 
-    private mutating func look(at time: Instant?, or other: Instant? = nil) {
-        self.nextSurvey = [self.nextSurvey, time, other].compactMap(\.self).min()
+    /// If a limit has room for the cheaper node only without the present one, one of several replicas goes first. Its
+    /// successor then waits for a purchase like any other pod, so no other pod may be waiting.
+    private mutating func moveAtLimit(
+        of workload: ReplacementPlanner.Workload, _ counted: [NodePool], _ candidates: MoveCandidates,
+        _ trials: inout Trials
+    ) throws(RefusedPlan) -> Move? {
+        let (view, services) = (trials.view, Set(workload.pods.compactMap(\.replica?.service)))
+        guard services.count == workload.pods.count, trials.plan.queue.isEmpty,
+            let pool = counted.firstIndex(where: { $0.name == workload.bought[0].node.pool }),
+            min(counted[pool].headroom, counted[pool].countWithinLimits(workload.bought[0].offering)) <= 0,
+            trials.anchorNodes(for: workload) == nil, services.allSatisfy({ view.impliedBudget(of: $0).readyCount > 1 })
+        else { return nil }
+        var pools = counted
+        pools.remove(workload.bought[0].offering, fromPoolAt: pool)
+        let offers = trials.planner.offers(for: workload, pools: pools, atSeconds: view.wallSeconds)
+        // A lowered limit must still allow the present machine, in case the cheaper one is sold out.
+        guard !offers.isEmpty, min(pools[pool].headroom, pools[pool].countWithinLimits(workload.bought[0].offering)) > 0
+        else { return nil }
+        if let obstacle = candidates.obstacle(to: workload.pods, for: .cheaperNodeAtLimit) {
+            if case .rest(let end) = obstacle { self.look(at: view.configuration.instant(at: WallTime(seconds: end))) }
+            return nil
+        }
+        guard try trials.planner.firstThatFits(offers, workload, in: trials.settled(), pools: pools) != nil else {
+            self.pauseEnds[workload.nodes[0]] = view.now + Self.pauseMillis
+            return nil
+        }
+        return Move(purpose: .cheaperNodeAtLimit, places: [], nodes: workload.nodes, unplaced: workload.pods.map(\.key))
     }
 
-    /// The nodes and pods that other replacements will take away.
-    private struct Departures {
-        var ledger: EvictionLedger
-        var pods: Set<PodKey> = []
-        /// By pool: the nodes that will go, and how many more may.
-        var counts: [String: Int]
-        var budgets: [String: Int]
-
-        init(_ view: ClusterView) {
-            (self.ledger, self.counts, self.budgets) = (view.ledger(), view.leavingCounts, view.nodeBudgets)
-        }
-
-        mutating func addPods(on nodes: [NodeName], _ view: ClusterView) {
-            let pods = view.podsRestarting(on: nodes).filter { !view.isLeaving($0) }.map(\.state)
-            self.ledger.spend(pods)
-            self.pods.formUnion(pods.map(\.key))
-        }
-
-        mutating func add(_ nodes: [NodeName], _ view: ClusterView) {
-            self.addPods(on: nodes, view)
-            for name in nodes {
-                guard let pool = view.nodes[name].flatMap(view.claim)?.pool else { continue }
-                self.budgets[pool]? -= 1
-                if view.interrupted.notices[name] == nil { self.counts[pool, default: 0] += 1 }
-            }
-        }
+    private mutating func look(at time: Instant?, or other: Instant? = nil) {
+        self.nextSurvey = [self.nextSurvey, time, other].compactMap(\.self).min()
     }
 
     /// What the trials of one survey share.

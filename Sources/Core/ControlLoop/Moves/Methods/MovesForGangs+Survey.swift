@@ -30,17 +30,17 @@ extension MovesForGangs {
         var search = MoveSearch(
             compiled, after: plan, avoidingSpot: view.podsLeavingSpot(among: snapshot.pods), view.configuration.planner,
             atSeconds: view.wallSeconds)
-        let (ledger, budgets) = (view.ledger(), view.nodeBudgets)
+        let candidates = MoveCandidates(view)
         for (gang, waiting) in gangs where !Self.isOutranked(gang, in: plan, view) {
             let found = search.move(for: gang) { pods in
                 // A lost replica may have taken a node that the gang had reserved.
                 let yields = pods.first?.replica != nil && Self.isOverdue(waiting, view)
                 let mayRestart = (moves == .enabled && waiting != nil || yields) && pods.count == 1
-                return pods.allSatisfy { (mayRestart || Self.resumes($0, view)) && self.isRested($0, view) }
-                    && view.mayEvict(pods, for: .move, ledger) && view.nodesAllowMove(of: pods, budgets: budgets)
+                return pods.allSatisfy { (mayRestart || Self.resumes($0, view)) && Self.isWorthMoving($0, view) }
+                    && candidates.obstacle(to: pods, for: .gang) == nil
             }
             guard let found, case let moved = view.stayingPods(found.steps.map(\.pod)),
-                view.mayEvict(moved, for: .move, ledger), view.nodesAllowMove(of: moved, budgets: budgets),
+                candidates.obstacle(to: moved, for: .gang) == nil,
                 waiting.map({ Self.pays(moving: moved, for: $0, view.wallSeconds) }) ?? true
             else { continue }
             return found
@@ -60,7 +60,7 @@ extension MovesForGangs {
                     && pod.state.stopCost.kind != .serves
                     && pod.state.deviceRequests.allSatisfy { $0.kind == .whole }
                     && pod.state.runTime.statedSeconds ?? .max >= Self.shortestRunSeconds
-                    && !self.maySucceedMovedPod(pod.state, view.configuration, view.now)
+                    && !view.history.succeedsMovedPod(pod.state, view.gangs, view.configuration)
             }
             && !plan.assignments.contains {
                 !keys.contains($0.pod) && view.pods[$0.pod]?.state.followsOtherPods == true
@@ -115,13 +115,10 @@ extension MovesForGangs {
             && pod.stopCost.kind == .resumes && pod.node != nil
     }
 
-    /// Whether the pod gets a successor that Berth places, has lost no run, and does not follow a recent move.
-    private func isRested(_ state: PodState, _ view: ClusterView) -> Bool {
-        guard let pod = view.pods[state.key], !state.isTerminating, state.stopCost.lostRuns.count == 0,
-            view.configuration.foreignPods == nil
-                ? pod.mechanism == .binding || pod.isPinnedByUs : state.succession == .placedByBerth
-        else { return false }
-        return view.restEnd(of: pod) <= view.now && !self.maySucceedMovedPod(state, view.configuration, view.now)
+    /// Whether the pod has lost no run, and is not placed through the extender, which could not keep its successor's node.
+    private static func isWorthMoving(_ pod: PodState, _ view: ClusterView) -> Bool {
+        !pod.isTerminating && pod.stopCost.lostRuns.count == 0
+            && view.pods[pod.key].map { $0.asksExtender && !$0.isPinnedByUs } == false
     }
 
     /// Whether the gang has lost at least as much device time by waiting as the pods would repeat.

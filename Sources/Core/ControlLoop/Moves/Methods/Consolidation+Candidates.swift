@@ -9,6 +9,7 @@ extension Consolidation {
     ) -> ConsolidationQuestion {
         let fixed = snapshot.pods.filter {
             $0.stopCost.kind == .repeats || EvictionCause.move.protection(of: $0, isYoung: false) != nil
+                || !view.quotasAllowSuccessors(of: [$0])
                 || view.pods[$0.key]?.replica.map { !$0.isReady || $0.isSafeToEvict } == true
         }
         return ConsolidationQuestion(
@@ -21,40 +22,26 @@ extension Consolidation {
             })
     }
 
-    /// The next time at which the result may change without an event: a node's pods have not changed for long enough, or
-    /// moved pods may be moved again.
-    func nextLook(_ movableTimes: [Instant], _ view: ClusterView) -> Instant? {
-        (movableTimes + self.history.resting.values).filter { $0 > view.now }.min()
-    }
-
     /// Bought nodes with pods, in pools that allow consolidation: most expensive first, then those with the fewest
     /// pods, then by name.
-    ///
-    /// - Parameter kinds: Pods that were moved recently. Their nodes are left out.
-    func candidates(
-        resting kinds: [AwaitedReturn.Kind: Instant], _ view: ClusterView
-    ) -> [ConsolidationPlanner.OwnedNode] {
-        let resting = Set(
-            kinds.isEmpty
-                ? [] : view.pods.values.filter { kinds[AwaitedReturn.Kind($0.state)] != nil }.compactMap(\.state.node))
+    func candidates(_ view: ClusterView) -> [ConsolidationPlanner.OwnedNode] {
         let pools = Set(view.templates.pools.filter(\.movesPods).map(\.name))
         var owned: [ConsolidationPlanner.OwnedNode] = []
         for launch in view.launches.all where pools.contains(launch.claim.pool) {
-            // If an earlier process moved pods to these nodes, only the claim records until when the pods must not move
-            // again.
+            // Earlier releases recorded a rest in the claim of the nodes to which they moved pods.
             let restsUntil = min(
                 view.configuration.instant(at: WallTime(millis: launch.claim.restsUntilMillis)),
                 launch.seenMillis + view.configuration.restMillis)
             if launch.tries == 0, restsUntil > view.now { continue }
             for machine in launch.claim.machines(.joined) {
-                guard let node = view.cluster.node(of: machine), self.scaleDowns[node.name] == nil,
+                guard let node = view.cluster.node(of: machine), view.scaleDowns[node.name] == nil,
                     view.interrupted.notices[node.name] == nil,
-                    self.history.occupancy[node.name] != nil, !resting.contains(node.name), node.slice == nil
+                    self.state.occupancy[node.name] != nil, node.slice == nil
                 else { continue }
                 owned.append(view.owned(node, by: launch.claim))
             }
         }
-        let podCounts = self.history.occupancy.mapValues(\.pods.count)
+        let podCounts = self.state.occupancy.mapValues(\.pods.count)
         return owned.sorted { one, other in
             (other.pricePerHourMicroUSD, podCounts[one.name] ?? 0, one.name)
                 < (one.pricePerHourMicroUSD, podCounts[other.name] ?? 0, other.name)
@@ -64,8 +51,10 @@ extension Consolidation {
     /// For each candidate, when its pods may be moved: once the node has had the same pods for `consolidateMillis`, and they have rested.
     func movableTimes(_ candidates: [ConsolidationPlanner.OwnedNode], _ view: ClusterView) -> [Instant] {
         candidates.map { node in
-            let since = self.history.occupancy[node.name]?.sinceMillis ?? .max
-            return max(since + view.consolidateMillis(of: node.name), view.restEnd(of: view.pods(on: node.name)))
+            let since = self.state.occupancy[node.name]?.sinceMillis ?? .max
+            return max(
+                since + view.consolidateMillis(of: node.name),
+                view.restEnd(of: view.workPods(on: node.name).map(\.state), for: .emptying))
         }
     }
 }

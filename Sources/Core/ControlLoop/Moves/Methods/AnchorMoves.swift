@@ -5,27 +5,23 @@ import SchedulingModel
 /// 1. The replica waits for a node in the `FutureCluster`, so Berth buys one if none has the capacity.
 /// 2. Once that node is ready, Berth holds the capacity and evicts the replica, within the service's budget.
 /// 3. Its successor is the anchor.
-struct AnchorMoves: Sendable {
-    /// Until when each service is left alone, in case its successor went to spot after all.
-    private var restEnds: [ServiceKey: Instant] = [:]
-
+enum AnchorMoves {
     /// The replicas to move, sorted by service.
-    func replicas(_ view: ClusterView) -> [[PodState]] {
-        guard let anchors = Anchors(view), case let ledger = view.ledger() else { return [] }
+    static func replicas(_ view: ClusterView) -> [[PodState]] {
+        guard let anchors = Anchors(view) else { return [] }
+        let candidates = MoveCandidates(view)
         return view.cluster.services.sorted().compactMap { service in
-            guard self.restEnds[service] ?? .min <= view.now, view.turns.replicaCount(of: service) == 0,
-                case let revisions = anchors.candidates(of: service), revisions.count == 1,
-                revisions[0][0].standing == .onSpot, revisions[0].count > 1,
+            guard view.turns.replicaCount(of: service) == 0, case let revisions = anchors.candidates(of: service),
+                revisions.count == 1, revisions[0][0].standing == .onSpot, revisions[0].count > 1,
                 let replica = revisions[0].first(where: { $0.pods.allSatisfy { Self.mayLeave($0, view) } })
             else { return nil }
-            return view.mayEvict(replica.pods, for: .move, ledger) ? replica.pods : nil
+            return candidates.obstacle(to: replica.pods, for: .offSpot) == nil ? replica.pods : nil
         }
     }
 
     private static func mayLeave(_ pod: PodState, _ view: ClusterView) -> Bool {
         guard let node = pod.node.flatMap({ view.nodes[$0] }), view.claim(of: node) != nil else { return false }
-        return view.pods[pod.key]?.wasPlacedByUs == true && view.scaleDowns[node.name] == nil
-            && view.nodesAllowMove(of: [pod], budgets: view.nodeBudgets)
+        return view.scaleDowns[node.name] == nil && view.obstacle(onNodesOf: [pod]) == nil
     }
 
     /// Proposes the moves whose nodes are ready.
@@ -37,16 +33,8 @@ struct AnchorMoves: Sendable {
         let placeByPod = Dictionary(ready.map { ($0.pod, $0) }) { $1 }
         return replicas.compactMap { pods in
             let places = pods.compactMap { placeByPod[$0.key] }
-            return places.count == pods.count ? .moveOffSpot(places) : nil
+            return places.count == pods.count ? .move(Move(purpose: .offSpot, places: places)) : nil
         }
     }
 
-    mutating func begin(_ places: [Assignment], _ view: ClusterView) -> Eviction {
-        self.restEnds = self.restEnds.filter { $0.value > view.now }
-        return view.stayingPods(places.map(\.pod)).reduce(into: [:]) { eviction, pod in
-            guard let service = pod.replica?.service, let node = pod.node else { return }
-            self.restEnds[service] = view.now + 2 * ServiceTurns.patienceMillis
-            eviction[pod.key] = .leavesSpot(node)
-        }
-    }
 }

@@ -1,0 +1,34 @@
+import SchedulingModel
+
+extension PlanReport {
+    /// Why the first of these pods that has an obstacle is not moved. Empty if none has one.
+    func moveLines(of isMeant: (PodState) -> Bool) -> [String] {
+        guard let pod = self.snapshot.pods.first(where: { self.moveObstacles[$0.key] != nil && isMeant($0) }),
+            let obstacle = self.moveObstacles[pod.key]
+        else { return [] }
+        return ["", "Berth does not move pod \(pod.key): \(obstacle.text)"]
+    }
+}
+
+extension MoveObstacle {
+    fileprivate var text: String {
+        switch self {
+        case .protected(.doNotDisrupt): "its workload has an annotation that forbids disruption"
+        case .protected(.notPreemptible): "its workload is not preemptible"
+        case .protected(.minimumRun): "it has not run for queue.minRunSeconds"
+        case .protected(.noSuccessor), .protected(.endsWork): "a stop would end its work"
+        case .protected(.localData): "its workload has an emptyDir, and is not marked as safe to evict"
+        case .protected(.deadline): "it would repeat its work, and might miss activeDeadlineSeconds"
+        case .protected(.retries): "its Job has too few retries left for a move and one crash"
+        case .protected(.budget): "its PodDisruptionBudget allows too few evictions"
+        case .protected(.impliedBudget): "its service has too few other ready replicas"
+        case .cannotLeave: "its affinity names its node, or its eviction was refused lately"
+        case .keptNode: "a node of its workload has an annotation that forbids disruption"
+        case .whenEmpty: "its pool scales down empty nodes only (consolidation: whenEmpty)"
+        case .poolBudget: "a disruption budget of its pool allows too few nodes to be disrupted"
+        case .quota: "a ResourceQuota has no room for its successor, so other pods could take its place"
+        case .rest(let end): "its workload has been moved, and rests until \(WaitText.time(end))"
+        case .otherScheduler: "it has no gate, so kube-scheduler would place its successor"
+        }
+    }
+}

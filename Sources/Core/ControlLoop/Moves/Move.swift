@@ -1,0 +1,15 @@
+import SchedulingModel
+
+/// Running pods that a method proposes to stop, and the places of their successors.
+struct Move: Sendable {
+    let purpose: MovePurpose
+    let places: [Assignment]
+    /// The nodes that are given up afterwards.
+    var nodes: [NodeName] = []
+    /// Pods whose successors get a node that is bought later, by Berth or by another autoscaler.
+    var unplaced: [PodKey] = []
+    /// Set if the purpose is a gang.
+    var room: GangMove?
+
+    var pods: [PodKey] { self.places.map(\.pod) + self.unplaced }
+}

@@ -1,0 +1,143 @@
+import SchedulingModel
+
+/// The one owner of voluntary moves. A method only searches among the `MoveCandidates`, and prices the gain.
+///
+/// 1. A method may first have nodes bought or closed. It proposes its `Move` when they are ready.
+/// 2. `begin` has `Holds` keep the successors' places, and passes the pods to `Evictions`.
+/// 3. `Evictions` asks `isWanted` after the notice, and before each replica's turn.
+/// 4. `step` gives up the old nodes, or opens them again if the move has failed.
+///
+/// Claims, taints and the stored holds record each step, so a restarted process goes on.
+struct Moves: Sendable {
+    var history: WorkHistory = WorkHistory()
+    // The methods that remember their searches. `AnchorMoves` does not.
+    var emptying: Consolidation = Consolidation()
+    var cheaperNodes: Replacements = Replacements()
+    var forGangs: MovesForGangs = MovesForGangs()
+    private var nextSweep: Instant = .min
+
+    /// How long a service is left alone, in case its replica did not get the kind of node that it was moved for.
+    private static let servicePauseMillis: Int64 = 3_600_000
+    /// For how many times `restMillis` pods are left alone after a move that saved nothing.
+    private static let futileRests: Int64 = 7
+
+    mutating func begin(_ move: Move, _ holds: inout Holds, _ nodes: inout ScaleDowns, _ view: ClusterView) -> [Command]
+    {
+        let pods: [PodState] = view.stayingPods(move.pods)
+        let noticeEnd: Instant = view.now + Evictions.noticeMillis(for: pods)
+        func evict(_ reason: (NodeName) -> EvictionReason) -> [Command] {
+            [.evict([pods.reduce(into: Eviction()) { $0[$1.key] = $1.node.map(reason) }])]
+        }
+        func pause(_ pods: [PodState], forMillis millis: Int64) {
+            self.history.pause(
+                pods.map { StandIn.Workload(of: $0, view.gangs) }, from: move.purpose,
+                until: view.configuration.wallTime(at: view.now + millis))
+        }
+        switch move.purpose {
+        case .emptying:
+            guard let node = move.nodes.first, case .emptying(var emptying)? = nodes[node] else { return [] }
+            emptying.begin(move, view)
+            nodes.empty(node, emptying)
+            // A replica that others stand in for loses nothing, and needs no rest.
+            pause(
+                pods.filter { $0.replica.map { view.impliedBudget(of: $0.service).replicaCount < 2 } ?? true },
+                forMillis: view.configuration.restMillis)
+            if noticeEnd > view.now || pods.contains(where: { $0.replica != nil }) {
+                holds.keep(move.places, forPodsEvictedAt: noticeEnd, view)
+            }
+            return evict { _ in .consolidated(node) }
+        case .cheaperNodes, .cheaperNodeAtLimit:
+            let replacement: Replacement = Replacement(
+                end: view.now + Replacement.millis, hasNewNodes: move.unplaced.isEmpty)
+            for node in move.nodes { nodes.replace(node, replacement) }
+            pause(view.stayingPods(move.unplaced), forMillis: Self.servicePauseMillis)
+            holds.keep(move.places, forPodsEvictedAt: replacement.end, view)
+            return [.requestCycle]
+        case .gang:
+            guard let room = move.room else { return [] }
+            self.forGangs.begin(room, view)
+            holds.keep(move.places, forPodsEvictedAt: noticeEnd, view)
+            return [.requestCycle] + evict { _ in .moved(for: room.gang) }
+        case .offSpot:
+            pause(pods, forMillis: Self.servicePauseMillis)
+            holds.keep(move.places, forPodsEvictedAt: noticeEnd, view)
+            return evict(EvictionReason.leavesSpot)
+        }
+    }
+
+    /// Whether the move's purpose still holds, and the successors can still start.
+    func isWanted(_ reason: EvictionReason, of pods: [PodState], _ holds: Holds, _ view: ClusterView) -> Bool {
+        let destinations: [NodeName] = pods.compactMap { holds.destination(of: $0, in: view.gangs.gang(of: $0)) }
+        // The successors of earlier turns use a service's quota for a moment.
+        guard view.obstacle(onNodesOf: pods) == nil, view.quotasAllowSuccessors(of: pods.filter { $0.replica == nil }),
+            destinations.allSatisfy({ view.nodes[$0]?.isClosed == false && view.interrupted.notices[$0] == nil })
+        else { return false }
+        if case .moved(let gang) = reason { return self.forGangs.isMoving(for: gang, view.now) }
+        guard let node = reason.vacatedNode else { return !view.launches.market.reclaiming.isEmpty }
+        return view.scaleDowns[node]?.movesPods == true
+    }
+
+    /// Call it when a pod is evicted for a move.
+    mutating func noteEviction(of pod: PodState, _ reason: EvictionReason, _ view: ClusterView) {
+        self.history.noteMove(of: pod, view)
+        if case .moved(let gang) = reason { self.forGangs.noteEviction(for: gang, view.configuration, view.now) }
+    }
+
+    /// Opens the node again, because its pods stay or have to return.
+    mutating func cancel(on name: NodeName, _ nodes: inout ScaleDowns, _ view: ClusterView) -> [Command] {
+        guard let step = nodes[name], step.movesPods else { return [] }
+        nodes.cancel(name)
+        if case .emptying(let emptying) = step {
+            self.emptying.state.failed(waitMillis: view.configuration.consolidateMillis, view.now)
+            self.history.pause(
+                emptying.returns.map(\.workload), from: .emptying,
+                until: view.configuration.wallTime(at: view.now + Self.futileRests * view.configuration.restMillis))
+        }
+        return [.requestCycle]
+    }
+
+    /// Continues the moves that give up a node.
+    mutating func step(_ nodes: inout ScaleDowns, _ view: ClusterView) -> [Command] {
+        var commands: [Command] = []
+        for node in nodes.steps.keys.sorted().compactMap({ view.nodes[$0] }) {
+            var progress: Progress = .waits
+            if case .emptying(var emptying)? = nodes[node.name] {
+                progress = emptying.advance(on: node, view)
+                nodes.empty(node.name, emptying)
+                if case .isDone = progress { self.emptying.state.succeeded() }
+            } else if case .replaced(var replacement)? = nodes[node.name] {
+                progress = replacement.advance(on: node, view)
+                nodes.replace(node.name, replacement)
+            }
+            switch progress {
+            case .waits: break
+            case .needs(let command): commands.append(command)
+            case .hasFailed: commands += self.cancel(on: node.name, &nodes, view)
+            case .isDone: commands += nodes.delete(node, view)
+            }
+        }
+        return commands
+    }
+
+    mutating func sweep(_ configuration: ControlLoopConfiguration, _ now: Instant) {
+        guard now >= self.nextSweep else { return }
+        self.history.sweep(configuration, configuration.wallTime(at: now))
+        self.nextSweep = now + configuration.leavingMillis
+    }
+
+    /// How the move off one node goes on.
+    enum Progress {
+        case waits
+        case needs(Command)
+        case hasFailed
+        /// The node's machine can be deleted.
+        case isDone
+    }
+}
+
+extension EvictionReason {
+    /// The node that is given up after this move.
+    var vacatedNode: NodeName? {
+        if case .consolidated(let node) = self { node } else if case .replaced(let node) = self { node } else { nil }
+    }
+}

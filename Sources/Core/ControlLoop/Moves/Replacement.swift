@@ -1,0 +1,67 @@
+import SchedulingModel
+
+/// A node whose pods move to cheaper nodes, until its machine is deleted or its taint is removed.
+struct Replacement: Hashable {
+    /// The time in the node's taint.
+    let end: Instant
+    /// False if the new node is bought only after this one has gone.
+    var hasNewNodes: Bool = true
+    var hasBegun: Bool = false
+    /// Since when the watch has shown the taint.
+    var tainted: Instant?
+
+    /// From the decision to `end`. It is as long as the notice for which programs on spot are made.
+    static let millis: Int64 = 120_000
+
+    /// When replicas begin to go. Jobs get their notice at once, which ends at this time.
+    private var firstTurn: Instant { self.end - Self.millis + Evictions.noticeMillis }
+
+    func deadlines(_ configuration: ControlLoopConfiguration) -> [Instant?] {
+        [self.firstTurn, self.end + configuration.leavingMillis, self.tainted.map { $0 + configuration.settleMillis }]
+    }
+
+    mutating func advance(on node: NodeState, _ view: ClusterView) -> Moves.Progress {
+        self.tainted = node.replacementTaint == nil ? nil : self.tainted ?? view.now
+        guard view.workPods(on: node.name).allSatisfy(view.isLeaving) else { return self.begin(on: node.name, view) }
+        guard view.isInUse(node.name) else {
+            return self.tainted.map { view.now >= $0 + view.configuration.settleMillis } == true ? .isDone : .waits
+        }
+        let isLate: Bool = view.now >= self.end + view.configuration.leavingMillis
+        return isLate && !view.movesReplicas(off: node.name) ? .hasFailed : .waits
+    }
+
+    private mutating func begin(on name: NodeName, _ view: ClusterView) -> Moves.Progress {
+        guard !self.hasBegun else { return .hasFailed }
+        let linked: [NodeName] = view.nodesRestarting(with: name)
+        let replaced: [NodeName] = linked.filter(view.scaleDowns.isReplaced)
+        let pods: [PodState] = view.podsRestarting(on: replaced).filter { !view.isLeaving($0) }.map(\.state)
+        guard view.now >= self.firstTurn || pods.contains(where: { $0.stopCost.kind != .serves }) else { return .waits }
+        let isReady: Bool = view.launches.all.map(\.claim).contains { claim in
+            claim.replaces.map(linked.contains) == true
+                && view.readyNodes(of: claim)?.count ?? -1 >= min(claim.count, replaced.count)
+        }
+        // A gang that has begun to leave needs no new nodes for that.
+        guard isReady || !self.hasNewNodes || Set(pods.compactMap(view.gangs.gang)).contains(where: view.isBelowMinimum)
+        else { return .hasFailed }
+        self.hasBegun = true
+        let eviction: Eviction = pods.reduce(into: [:]) { eviction, pod in
+            eviction[pod.key] = .replaced(replaced.first { $0 == pod.node } ?? name)
+        }
+        return .needs(.evict([eviction]))
+    }
+}
+
+extension Taint {
+    static let replacementPrefix: String = "replaced-"
+
+    /// The taint of a node that Berth replaces. Its value lets the next leader know the reason.
+    static func replacement(atSeconds seconds: Int64) -> Taint {
+        Taint(key: Self.interruptionKey, value: "\(Self.replacementPrefix)\(seconds)", effect: .noSchedule)
+    }
+}
+
+extension NodeState {
+    var replacementTaint: Taint? {
+        self.taints.first { $0.key == Taint.interruptionKey && $0.value.hasPrefix(Taint.replacementPrefix) }
+    }
+}

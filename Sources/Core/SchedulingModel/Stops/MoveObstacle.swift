@@ -1,0 +1,39 @@
+/// Something that keeps running work from a voluntary move.
+package enum MoveObstacle: Hashable, Sendable {
+    package enum Kind: CaseIterable, Sendable {
+        case protection, keptNode, poolBudget, quota, rest, otherScheduler
+    }
+
+    case protected(Protection)
+    /// The pod's affinity names its node, or the API server has refused its eviction lately.
+    case cannotLeave
+    /// The node has an annotation against disruption.
+    case keptNode
+    /// The node's pool scales down only empty nodes.
+    case whenEmpty
+    case poolBudget
+    /// A ResourceQuota has no room for the successors beside the pods, so other pods could take theirs.
+    case quota
+    /// The work has been moved. The time is in seconds since 1970.
+    case rest(untilSeconds: Int64)
+    /// kube-scheduler would place the successor, and might not take the node that is kept for it.
+    case otherScheduler
+}
+
+/// Why Berth moves running work.
+package enum MovePurpose: String, CaseIterable, Sendable {
+    case emptying
+    case cheaperNodes
+    /// A replica leaves before its cheaper node is bought, because a limit has no room for both nodes.
+    case cheaperNodeAtLimit
+    case gang
+    case offSpot
+
+    /// The table of obstacles. `docs/reference/evictions.md` has the same, and a test compares them.
+    package var respects: [MoveObstacle.Kind] {
+        switch self {
+        case .emptying, .cheaperNodes: [.protection, .keptNode, .poolBudget, .quota, .rest]
+        case .cheaperNodeAtLimit, .gang, .offSpot: MoveObstacle.Kind.allCases
+        }
+    }
+}
