@@ -51,9 +51,7 @@ struct OpenbRunTests {
 
     @Test("the replay has the controller's default settings")
     func defaultSettings() {
-        var expected = ControlLoopConfiguration(BerthConfiguration())
-        expected.worksInBackground = true
-        #expect(BerthReplayPolicy.configuration == expected)
+        #expect(ControlLoopConfiguration(BerthConfiguration()).ofController == .controllerDefaults)
     }
 
     @Test(

@@ -6,10 +6,13 @@ import Testing
 
 /// A control loop with an API server that stores requests and binds pods. The loop has the
 /// controller's settings, and its background work takes no time.
-struct BookingWorld {
+struct BookingWorld: LoopWorld {
     static let epochSeconds: Int64 = 1_000_000
 
-    private(set) var loop = ControlLoop()
+    var loop = ControlLoop()
+    var events: [Event] = []
+    var records = RecordsInMemory()
+    private var explainedCycle: UInt64?
     private(set) var requests: [String: CapacityRequest] = [:]
     private(set) var pods: [String: ObservedPod] = [:]
     private(set) var nodes: [NodeName: NodeState] = [:]
@@ -21,7 +24,10 @@ struct BookingWorld {
     var lostWriteCount = 0
     /// Whether actions on pods wait. They are performed when this is turned off.
     var holdsActions = false {
-        didSet { self.apply([]) }
+        didSet {
+            for action in exchange(&self.heldActions, with: []) { self.perform(action) }
+            self.settle()
+        }
     }
     private var heldActions: [Action] = []
     /// Nil if no nodes are bought.
@@ -37,11 +43,8 @@ struct BookingWorld {
     }
 
     mutating func restart() {
-        var configuration = ControlLoopConfiguration()
-        configuration.worksInBackground = true
-        configuration.planner.preempts = true
-        configuration.planner.queue = .standard
-        configuration.nominatesReleases = true
+        self.explainedCycle = nil
+        var configuration = ControlLoopConfiguration.controllerDefaults
         configuration.epochMillis = Self.epochSeconds * 1000
         self.version += 1
         configuration.tokenPrefix = "process-\(self.version)"
@@ -150,42 +153,40 @@ struct BookingWorld {
     }
 
     private mutating func apply(_ events: [Event]) {
-        self.step(events)
-        for _ in 0..<100 {
-            guard let request = self.loop.takeAnalysisRequest(atMillis: self.now) else { return }
-            self.loop.receive(request.run())
-            self.step([.tick])
-        }
-        Issue.record("the loop still wants an analysis after 100 of them at \(self.now) ms")
+        self.events += events
+        self.settle()
     }
 
-    private mutating func step(_ events: [Event]) {
-        let cycle = self.loop.published?.cycle
-        let output = self.loop.step(events, atMillis: self.now)
-        self.heldActions += output.actions
+    var nowMillis: Int64 { self.now }
+
+    mutating func note(_ output: Output, after events: [Event]) {
         for action in output.actions + output.evictionTrials + output.decisionRecords.map(\.action)
         where self.loop.request(of: action.target.key) != nil {
             Issue.record("an action was made for a stand-in: \(action)")
         }
-        if let published = self.loop.published, published.cycle != cycle {
-            let pools = self.cloud == nil ? [] : [Cloud.pool]
-            self.loop.explainRequests(in: published, pools: pools, atMillis: self.now, by: \.reason.rawValue)
-        }
-        for write in output.statusWrites {
-            self.loop.finish(write, atMillis: self.now)
-            self.lostWriteCount = max(-1, self.lostWriteCount - 1)
-            guard self.lostWriteCount < 0, var request = self.requests[write.key.name], request.uid == write.uid,
-                request.status == write.replaced
-            else { continue }
-            request.status = write.status
-            self.store(request)
-        }
-        let actions = self.holdsActions ? [] : exchange(&self.heldActions, with: [])
-        let results = actions.flatMap { self.perform($0) } + output.poolActions.flatMap { self.perform($0) }
-        if !results.isEmpty { self.step(results) }
+        guard let published = self.loop.published,
+            exchange(&self.explainedCycle, with: published.cycle) != published.cycle
+        else { return }
+        let pools = self.cloud == nil ? [] : [Cloud.pool]
+        self.loop.explainRequests(in: published, pools: pools, atMillis: self.now, by: \.reason.rawValue)
     }
 
-    private mutating func perform(_ action: PoolAction) -> [Event] {
+    mutating func perform(_ write: StatusWrite) {
+        self.lostWriteCount = max(-1, self.lostWriteCount - 1)
+        guard self.lostWriteCount < 0, var request = self.requests[write.key.name], request.uid == write.uid,
+            request.status == write.replaced
+        else { return }
+        request.status = write.status
+        self.store(request)
+    }
+
+    mutating func perform(_ action: PoolAction) { self.events += self.results(of: action) }
+
+    mutating func perform(_ action: Action) {
+        if self.holdsActions { self.heldActions.append(action) } else { self.events += self.results(of: action) }
+    }
+
+    private mutating func results(of action: PoolAction) -> [Event] {
         self.version += 1
         let (result, shown) = self.cloud?.perform(action.kind, version: self.version) ?? (.succeeded, [])
         var events = [.poolFinished(action.id, result)] + shown
@@ -202,7 +203,7 @@ struct BookingWorld {
         return events
     }
 
-    private mutating func perform(_ action: Action) -> [Event] {
+    private mutating func results(of action: Action) -> [Event] {
         guard var pod = self.pods[action.target.key.name] else { return [.finished(action.id, .notFound)] }
         switch action.kind {
         case .bind(_, let assignment), .release(_, let assignment): pod.state.schedulingPhase = .bound(assignment.node)

@@ -45,7 +45,7 @@ struct BackgroundTests {
         self.world.apply(.podChanged(Self.pod("small", 1)))
         #expect(self.bound == ["small"])
         #expect(self.world.loop.published == nil)
-        let records = self.world.loop.takeReleaseRecords()
+        let records = self.world.take(\.decisionRecords)
         #expect(records.map(\.action) == self.world.actions)
         #expect(records.map(\.snapshotDigest) == [self.world.loop.placements?.snapshotDigest])
     }

@@ -6,8 +6,10 @@ import TestSupport
 
 /// A control loop that leads and may buy nodes. The test answers for the API server and the cloud. The background work is
 /// done before each call returns, unless the world `holdsAnalyses`.
-struct CapacityWorld {
+struct CapacityWorld: LoopWorld {
     var loop: ControlLoop
+    var events: [Event] = []
+    var records = RecordsInMemory()
     var now: Int64 = 0
     /// Whether the test takes the analyses from the loop itself, and decides when their results arrive.
     var holdsAnalyses: Bool
@@ -15,9 +17,12 @@ struct CapacityWorld {
     var asked: [PoolAction] = []
     /// Requested actions on pods.
     var actions: [Action] = []
+    /// All that the loop has put out since the last `take`.
+    private var outputs: [Output] = []
     /// The last written version of each claim, by token.
     private(set) var written: [String: LaunchClaim] = [:]
     private var version: UInt64 = 100
+    /// Whether the test answers the dry runs too.
     private let triesEvictions: Bool
 
     static let spot = OfferingKey(instanceType: "box-8", zone: "a", capacityType: .spot)
@@ -53,9 +58,10 @@ struct CapacityWorld {
     ) {
         var configuration = configuration
         configuration.planner.preempts = preempts
-        self.loop = ControlLoop(configuration: configuration)
         self.holdsAnalyses = holdsAnalyses
         self.triesEvictions = configuration.triesEvictions
+        self.loop = ControlLoop(
+            configuration: configuration.worksInBackground ? configuration.ofController : configuration)
         self.apply(.leadershipGained)
         self.apply(
             .observed(ObservedCluster(nodes: nodes, pods: pods, groups: groups, pools: [pool], claims: claims)))
@@ -91,17 +97,28 @@ struct CapacityWorld {
     mutating func apply(_ event: Event) { self.apply([event]) }
 
     mutating func apply(_ events: [Event]) {
-        if self.holdsAnalyses {
-            self.actions += self.loop.apply(events, atMillis: self.now)
-        } else if self.triesEvictions {
-            for output in self.loop.drive(events, atMillis: self.now, by: { [now] in [$0.step($1, atMillis: now)] }) {
-                self.actions += output.actions + output.evictionTrials
-                self.asked += output.poolActions
-            }
+        self.events = events
+        self.settle()
+    }
+
+    var nowMillis: Int64 { self.now }
+
+    mutating func perform(_ action: Action) { self.actions.append(action) }
+    mutating func perform(_ action: PoolAction) { self.asked.append(action) }
+    mutating func note(_ output: Output, after events: [Event]) { self.outputs.append(output) }
+    mutating func take<Item>(_ part: (Output) -> [Item]) -> [Item] { exchange(&self.outputs, with: []).flatMap(part) }
+    func answers(_ call: RecordCall) -> Bool { call.failure == .holds(.failed) }
+
+    mutating func perform(dryRun action: Action) {
+        if self.triesEvictions {
+            self.actions.append(action)
         } else {
-            self.actions += self.loop.drive(events, atMillis: self.now)
+            self.events.append(.finished(action.id, .succeeded))
         }
-        self.asked += self.loop.takePoolActions()
+    }
+
+    mutating func analysis() -> Analysis? {
+        self.holdsAnalyses ? nil : self.loop.takeAnalysisRequest(atMillis: self.now)?.run()
     }
 
     mutating func pass(_ millis: Int64) {

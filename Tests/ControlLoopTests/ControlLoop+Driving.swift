@@ -4,13 +4,10 @@ import SchedulingModel
 import Testing
 
 extension ControlLoopConfiguration {
-    /// The settings of a controller with an empty `berth.yaml`.
+    /// The controller's settings for a test that answers the actions itself. A `LoopWorld` answers the other calls too.
     static var controller: ControlLoopConfiguration {
-        var configuration = ControlLoopConfiguration()
-        configuration.worksInBackground = true
-        configuration.planner.preempts = true
-        configuration.planner.queue = .standard
-        configuration.nominatesReleases = true
+        var configuration = Self.controllerDefaults
+        (configuration.storesHolds, configuration.triesEvictions) = (false, false)
         configuration.epochMillis = 1_000_000_000
         return configuration
     }

@@ -53,7 +53,7 @@ struct InterruptionTests {
     }
 
     private static func answers(_ world: inout CapacityWorld) -> [InterruptionAnswer] {
-        world.loop.takeNoticeRecords().compactMap { if case .answered(let answer) = $0.kind { answer } else { nil } }
+        world.take(\.noticeRecords).compactMap { if case .answered(let answer) = $0.kind { answer } else { nil } }
     }
 
     /// Deletes the interrupted node with its pod, which is then recreated.
@@ -216,7 +216,7 @@ struct InterruptionTests {
         world.pass(1)
         #expect(world.briefs.contains("untaint m1 berth.dev/interruption"))
         world.apply(.nodeChanged(Self.node("m1")))
-        #expect(world.loop.takeNoticeRecords().last?.kind == .lifted)
+        #expect(world.take(\.noticeRecords).last?.kind == .lifted)
     }
 
     @Test(

@@ -27,7 +27,7 @@ struct LostMachineTests {
         var world = CapacityWorld(
             nodes: [node], pods: [ConsolidationTests.pod("a", on: "aks-gpu-0")], claims: [claim],
             machines: [.init(id: MachineID("gpu/0"), offering: CapacityWorld.spot, token: "t-0")])
-        #expect(world.loop.takeMachineEvents().isEmpty)
+        #expect(world.take(\.machineEvents).isEmpty)
         #expect(world.briefs == ["record t-0 1 in a launched [gpu/0 joined]"])
     }
 

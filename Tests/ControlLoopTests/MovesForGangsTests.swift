@@ -11,9 +11,9 @@ struct MovesForGangsTests {
     private static func pod(
         _ name: String, _ count: Int, on node: String? = nil, group: String? = nil, created: Int64 = Self.epoch - 600
     ) -> ObservedPod {
-        ObservedPod(
-            state: .gpu(name, count: count, on: node, created: created, group: group), uid: name, version: 1,
-            mechanism: .binding, isRecreated: true)
+        var state = PodState.gpu(name, count: count, on: node, created: created, group: group)
+        if name == "successor" { state.controllerName = "small" }
+        return ObservedPod(state: state, uid: name, version: 1, mechanism: .binding, isRecreated: true)
     }
 
     private static func gang(_ name: String) -> PodGroup {

@@ -80,7 +80,7 @@ struct NodeHealthTests {
         var world = Self.world([Self.node("a", .fault)]) { $0.remembersFaults = false }
         world.apply(.nodeChanged(Self.node("a")))
         #expect(world.node("a")?.faultRisk == .usual)
-        #expect(world.loop.step([], atMillis: 0).recordCalls == [.market(.read)])
+        #expect(world.take(\.recordCalls).filter { !world.answers($0) } == [.market(.read)])
     }
 
     @Test("a flapping condition is one fault")
@@ -138,7 +138,7 @@ struct NodeHealthTests {
     @Test("a leader writes nothing until it has read the stored memory, and then writes both")
     func store() {
         var world = Self.world([Self.node("a", .fault), Self.node("b")])
-        #expect(world.loop.step([], atMillis: 0).recordCalls == [.faults(.read), .market(.read)])
+        #expect(world.take(\.recordCalls).filter { !world.answers($0) } == [.faults(.read), .market(.read)])
         world.loop.receive(.faults(.failed), atMillis: 0)
         #expect(world.loop.step([], atMillis: 1000).recordCalls.isEmpty)
         #expect(world.loop.step([], atMillis: 60_000).recordCalls == [.faults(.read)])

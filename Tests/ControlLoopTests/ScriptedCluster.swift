@@ -6,8 +6,8 @@ import SchedulingModel
 
 /// The cluster of a scenario, with a loop that leads it. Every call succeeds at once and its result is watched at once,
 /// except launches, which the scenario answers. The background work takes no time, unless the scenario delays it.
-struct ScriptedCluster {
-    private var loop = ControlLoop(configuration: .controller)
+struct ScriptedCluster: LoopWorld {
+    var loop = ControlLoop(configuration: .controller)
     private var startCount = 0
     private var now: Int64 = 0
     private var version: UInt64 = 0
@@ -18,12 +18,13 @@ struct ScriptedCluster {
     private var claims: [String: LaunchClaim] = [:]
     private var machines: [ListedMachine] = []
     private var openLaunches: [(id: ActionID, claim: LaunchClaim)] = []
-    private var storedHolds = HoldMemory()
+    var records = RecordsInMemory()
+    /// Pods whose evictions the API server refuses.
+    private var guarded: Set<PodKey> = []
     private var delaysAnalysis = false
     /// The result of the analysis that is still running. As in the controller, no other one begins meanwhile.
     private var delayedAnalysis: Analysis?
-    /// Events that the loop has not seen yet.
-    private var events: [Event] = []
+    var events: [Event] = []
     private var transcript: [String] = []
 
     /// - Returns: What the loop asks for in answer to these lines.
@@ -83,6 +84,11 @@ struct ScriptedCluster {
             self.loop.receive(lostPods: [key: gang.name], endedOwners: [], atMillis: self.now)
             self.remove(key)
         case "cancel": self.loop.receive(lostPods: [:], endedOwners: [try line.name()], atMillis: self.now)
+        case "quota": self.loop.use(quotaRoom: ["ml": [.nvidiaGPU: Int64(try line.integer("room") ?? 0)]])
+        case "explain":
+            self.settle()
+            let key = PodKey(namespace: "ml", name: try line.name())
+            self.note("\(key.name) " + (self.loop.published?.moveObstacles[key].map { "stays: \($0)" } ?? "may move"))
         case "queue": self.noteQueue()
         case "notice":
             let machine = MachineID(try line.name())
@@ -137,6 +143,11 @@ struct ScriptedCluster {
         }
         var pod = ObservedPod(
             state: state, uid: "uid-\(self.version)", version: 0, mechanism: line.flag("gated") ? .gate : .binding)
+        if line.flag("guarded") { self.guarded.insert(state.key) }
+        if let gang = try line.value("launches") {
+            pod.launcher = Launcher(of: PodGroupKey(namespace: "ml", name: gang), isFailing: line.flag("failing"))
+        }
+        pod.graceSeconds = UInt16(try line.integer("grace") ?? 0)
         pod.followsMove = line.flag("follows-move")
         pod.restartsWithGang = line.flag("restarts-with-gang")
         if let node = try line.value("pinned") {
@@ -158,14 +169,13 @@ struct ScriptedCluster {
     /// Starts a new process, which knows only what the API server has.
     private mutating func start(_ line: inout ScenarioLine) throws(ScenarioError) {
         self.startCount += 1
-        var configuration = CapacityWorld.configuration(from: .controller)
+        var configuration = CapacityWorld.configuration(from: .controller.ofController)
         configuration.health.repairs = line.flag("repairs")
         configuration.health.maxSpares = try line.integer("max-spares")
         if line.flag("moves") { configuration.planner.queue.moves = .enabled }
         configuration.planner.queue.minRunSeconds = Int64(try line.integer("min-run") ?? 0)
         for team in ["a", "b", "c"] { configuration.planner.queue.guarantees[team] = try line.integer(team) }
         configuration.planner.queue.ownerLabel = "team"
-        configuration.storesHolds = true
         configuration.tokenPrefix = "p\(self.startCount)"
         self.loop = ControlLoop(configuration: configuration)
         self.openLaunches = []
@@ -221,37 +231,29 @@ struct ScriptedCluster {
         self.now = end
     }
 
-    /// Passes the events to the loop and performs its actions, until nothing more happens at the present time.
-    private mutating func settle() {
-        for _ in 0..<100 {
-            let output = self.loop.step(exchange(&self.events, with: []), atMillis: self.now)
-            for action in output.actions { self.perform(action) }
-            for action in output.poolActions { self.perform(action) }
-            for hold in output.lapsedHolds {
-                self.note("tell \(hold.leader.key.name) that \(hold.missingCount) are missing")
-            }
-            for cleanup in output.cleanups { self.perform(cleanup) }
-            if case .holds(let call)? = output.recordCalls.first(where: { $0.failure == .holds(.failed) }) {
-                self.perform(call)
-                continue
-            }
-            if self.runBackgroundWork() { continue }
-            if self.events.isEmpty, self.loop.nextDeadlineMillis ?? .max > self.now { return }
+    var nowMillis: Int64 { self.now }
+
+    mutating func note(_ output: Output, after events: [Event]) {
+        for hold in output.lapsedHolds {
+            self.note("tell \(hold.leader.key.name) that \(hold.missingCount) are missing")
         }
-        preconditionFailure("the loop does not come to rest: \(self.transcript.suffix(5))")
     }
 
-    /// - Returns: Whether the loop has received an analysis.
-    private mutating func runBackgroundWork() -> Bool {
-        guard self.delayedAnalysis == nil, let analysis = self.loop.takeAnalysisRequest(atMillis: self.now)?.run()
-        else { return false }
-        if self.delaysAnalysis { self.delayedAnalysis = analysis } else { self.loop.receive(analysis) }
-        return !self.delaysAnalysis
+    mutating func analysis() -> Analysis? {
+        guard self.delayedAnalysis == nil else { return nil }
+        self.delayedAnalysis = self.loop.takeAnalysisRequest(atMillis: self.now)?.run()
+        return self.delaysAnalysis ? nil : self.delayedAnalysis.take()
+    }
+
+    mutating func perform(dryRun action: Action) {
+        let isRefused = self.guarded.contains(action.target.key)
+        self.note("try to evict \(action.target.key.name)" + (isRefused ? ": refused" : ""))
+        self.events.append(.finished(action.id, isRefused ? .rejected("a policy forbids it") : .succeeded))
     }
 
     private mutating func note(_ text: String) { self.transcript.append("\(self.now / 1000)s \(text)") }
 
-    private mutating func perform(_ action: Action) {
+    mutating func perform(_ action: Action) {
         guard var pod = self.pods[action.target.key] else { return self.events.append(.finished(action.id, .notFound)) }
         self.events.append(.finished(action.id, .succeeded))
         switch action.kind {
@@ -287,20 +289,14 @@ struct ScriptedCluster {
         return others.reduce(pod.state.deviceCount) { $0 + $1.deviceCount } > 8
     }
 
-    private mutating func perform(_ call: StoreCall<HoldMemory>) {
-        if case .write(let memory) = call { self.storedHolds = memory }
-        self.loop.receive(.holds(call == .read ? .read(self.storedHolds) : .written), atMillis: self.now)
-    }
-
-    private mutating func perform(_ cleanup: Cleanup) {
-        self.loop.finish(cleanup, atMillis: self.now)
+    mutating func perform(_ cleanup: Cleanup) {
         guard var pod = self.pods[cleanup.target.key] else { return }
         self.note("\(cleanup.kind) \(pod.state.key.name)")
         pod.mechanism = .scheduler
         self.put(pod)
     }
 
-    private mutating func perform(_ action: PoolAction) {
+    mutating func perform(_ action: PoolAction) {
         var result = PoolResult.succeeded
         switch action.kind {
         case .list: return self.events.append(.poolFinished(action.id, .machines(self.machines)))

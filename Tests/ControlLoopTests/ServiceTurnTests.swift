@@ -134,7 +134,7 @@ struct ServiceTurnTests {
         #expect(Self.evicted(in: &world, after: 1) == ["a"])
         world.apply(.podChanged(Self.replica("a2", on: "m2", isReady: false)))
         #expect(Self.evicted(in: &world, after: 35).isEmpty)
-        #expect(world.loop.step([], atMillis: world.now).stalledMoves.map(\.key.name) == ["a2"])
+        #expect(world.take(\.stalledMoves).map(\.key.name) == ["a2"])
     }
 
     @Test("the other replicas stay if the node for their successors is lost")
@@ -178,7 +178,7 @@ struct ServiceTurnTests {
         var world = Self.consolidation(["a", "b", "c"].map { Self.replica($0, on: "m1") })
         #expect(Self.evicted(in: &world, after: 40) == ["a"])
         #expect(world.briefs.contains("untaint m1 berth.dev/giving-back"))
-        #expect(world.loop.step([], atMillis: world.now).stalledMoves.map(\.key.name) == ["b", "c"])
+        #expect(world.take(\.stalledMoves).map(\.key.name) == ["b", "c"])
     }
 
     @Test("a successor without a probe gets ten minutes to load")

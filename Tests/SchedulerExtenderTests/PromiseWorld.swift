@@ -4,7 +4,7 @@ import SchedulingCycle
 import SchedulingModel
 
 /// Two replicas with the controller's settings, an API server, and a kube-scheduler that is quicker than Berth's watch.
-struct PromiseWorld {
+struct PromiseWorld: LoopWorld {
     enum Mechanism: CaseIterable { case gate, binding, extenderOfLeader, extenderOfStandby }
 
     private let mechanism: Mechanism
@@ -12,7 +12,8 @@ struct PromiseWorld {
     private(set) var loops: [ControlLoop]
     private var pods: [PodKey: ObservedPod] = [:]
     private var bookings = UnconfirmedBookings()
-    private var events: [Event] = []
+    var events: [Event] = []
+    var records = RecordsInMemory()
     private var now: Int64 = 1000
     private(set) var nominationCount = 0
     /// The pods that kube-scheduler asks about and never binds.
@@ -21,17 +22,16 @@ struct PromiseWorld {
     private var answering: Int? { [.extenderOfLeader, .extenderOfStandby].firstIndex(of: self.mechanism) }
 
     init(_ mechanism: Mechanism, nodes: [NodeState], topology: Topology = Topology()) {
-        var configuration = ControlLoopConfiguration()
-        (configuration.worksInBackground, configuration.planner.preempts, configuration.planner.queue) = (
-            true, true, .standard
-        )
+        var configuration = ControlLoopConfiguration.controllerDefaults
+        // Only reservations are then nominated.
+        configuration.nominatesReleases = false
         configuration.planner.queue.reserveAfterSeconds = 5
         (self.mechanism, self.nodes) = (mechanism, nodes)
         self.loops = Array(
             repeating: ControlLoop(configuration: configuration), count: mechanism == .extenderOfStandby ? 2 : 1)
         _ = self.loops[0].apply(.leadershipGained, atMillis: 0)
         self.events = [.observed(ObservedCluster(nodes: nodes, topology: topology))]
-        self.watch()
+        self.settle()
     }
 
     /// The nodes of the bound pods whose names begin like this, in the order of their ranks.
@@ -64,11 +64,11 @@ struct PromiseWorld {
     mutating func pass(seconds: Int, schedules: Bool = true) {
         for _ in 0..<seconds {
             self.now += 1000
-            self.watch()
+            self.settle()
             // Backwards, and with a new plan after each binding.
             for key in self.pods.filter({ $1.state.node == nil }).keys.sorted(by: >) where schedules {
                 self.schedule([key])
-                self.watch()
+                self.settle()
             }
         }
     }
@@ -88,23 +88,27 @@ struct PromiseWorld {
         }
     }
 
-    private mutating func watch() {
-        repeat {
-            let events = exchange(&self.events, with: [])
-            for index in self.loops.indices {
-                for action in self.loops[index].apply(events, atMillis: self.now) {
-                    self.events.append(.finished(action.id, .succeeded))
-                    switch action.kind {
-                    case .bind(let pod, let place), .release(let pod, let place): self.bind(pod.key, to: place.node)
-                    case .evict(let pod, _): self.remove(pod.key.name)
-                    case .nominate(let pod, let node):
-                        self.nominationCount += 1
-                        self.update(pod.key) { $0.state.nominatedNode = node }
-                    case .read: break
-                    }
-                }
-            }
-        } while !self.events.isEmpty
+    var nowMillis: Int64 { self.now }
+
+    var loop: ControlLoop {
+        get { self.loops[0] }
+        set { self.loops[0] = newValue }
+    }
+
+    mutating func note(_ output: Output, after events: [Event]) {
+        if self.loops.count > 1 { _ = self.loops[1].apply(events, atMillis: self.now) }
+    }
+
+    mutating func perform(_ action: Action) {
+        self.events.append(.finished(action.id, .succeeded))
+        switch action.kind {
+        case .bind(let pod, let place), .release(let pod, let place): self.bind(pod.key, to: place.node)
+        case .evict(let pod, _): self.remove(pod.key.name)
+        case .nominate(let pod, let node):
+            self.nominationCount += 1
+            self.update(pod.key) { $0.state.nominatedNode = node }
+        case .read: break
+        }
     }
 
     /// Asks about these pods without a new plan in between.

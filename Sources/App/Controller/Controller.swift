@@ -94,13 +94,11 @@ public actor Controller {
             configuration: configuration, buysNodes: options.capacity != nil && !options.isDryRun,
             isDryRun: options.isDryRun)
         self.election = Self.election(self.client, options, journal.chain)
-        var loop = ControlLoopConfiguration(configuration)
+        var loop = ControlLoopConfiguration(configuration).ofController
         loop.seed = FNV1a.hash(options.identity.utf8)
         CapacityOptions.apply(options.capacity, to: &loop)
         loop.worksInBackground = onPlan == nil
-        loop.storesHolds = true
         loop.servesExtender = options.servesExtender
-        loop.triesEvictions = true
         loop.isDryRun = options.isDryRun
         loop.bookingTimes = options.bookingTimes
         loop.limitsSpending =

@@ -1,4 +1,4 @@
-package import ControlLoop
+public import ControlLoop
 import SchedulingCycle
 import SchedulingModel
 
@@ -6,64 +6,58 @@ import SchedulingModel
 /// another. This type plays the API server, and kube-scheduler for released pods.
 ///
 /// A pod that fits nowhere stays pending.
-public struct BerthReplayPolicy: ReplayPolicy, ChurnPolicy {
-    private var loop: ControlLoop
+public struct BerthReplayPolicy: ReplayPolicy, ChurnPolicy, LoopWorld {
+    package var loop = ControlLoop(configuration: .controllerDefaults)
+    package var events: [Event] = []
+    package var records = RecordsInMemory()
     private let mechanism: ObservedPod.PlacementMechanism
     private let cluster: OpenbSnapshot
-    private var nowMillis: Int64 = 0
-    private var version: UInt64 = 0
-
-    /// The controller's settings if there is no `berth.yaml`.
-    package static var configuration: ControlLoopConfiguration {
-        var configuration = ControlLoopConfiguration()
-        configuration.worksInBackground = true
-        configuration.nominatesReleases = true
-        configuration.planner.preempts = true
-        configuration.planner.queue = .standard
-        return configuration
-    }
+    package private(set) var nowMillis: Int64 = 0
+    /// The result for the pod that has just arrived.
+    private var placed: Assignment?
 
     /// - Parameter usesGate: Whether the pods wait behind Berth's gate. If not, Berth binds them.
     public init(_ trace: OpenbTrace, _ sequence: ArrivalSequence, usesGate: Bool = false) {
-        self.loop = ControlLoop(configuration: Self.configuration)
         self.mechanism = usesGate ? .gate : .binding
         self.cluster = OpenbSnapshot(trace, sequence)
         let nodes = ObservedCluster(nodes: self.cluster.snapshot.nodes)
-        _ = self.loop.apply([.leadershipGained, .observed(nodes)], atMillis: 0)
+        self.events = [.leadershipGained, .observed(nodes)]
+        self.settle()
     }
 
     public mutating func place(arrival: Int, pod: Int) -> ReplayPlacement? {
         self.nowMillis += 100
-        var pod = ObservedPod(
+        let pod = ObservedPod(
             state: self.cluster.snapshot.pods[arrival], uid: "\(arrival)", version: 0,
             mechanism: self.mechanism)
-        var placed: Assignment?
-        var actions = self.show(pod)
-        while let action = actions.popLast() {
-            switch action.kind {
-            case .nominate(_, let node): pod.state.nominatedNode = node
-            case .bind(_, let assignment), .release(_, let assignment):
-                placed = assignment
-                Self.bind(&pod, by: assignment)
-            case .evict, .read: continue
-            }
-            actions += self.show(pod, after: [.finished(action.id, .succeeded)])
+        self.events = [.podChanged(pod)]
+        self.settle()
+        guard let placed = self.placed.take(), let node = self.cluster.snapshot.nodeIndex(of: placed.node) else {
+            return nil
         }
-        guard let placed, let node = self.cluster.snapshot.nodeIndex(of: placed.node) else { return nil }
         return ReplayPlacement(node: self.cluster.nodeByIndex[node], gpus: placed.devices.map(\.index).sorted())
     }
 
     package mutating func remove(arrival: Int, pod: Int, from placement: ReplayPlacement) {
         let key = self.cluster.snapshot.pods[arrival].key
-        _ = self.loop.apply([.podRemoved(key, uid: "\(arrival)")], atMillis: self.nowMillis)
+        self.events = [.podRemoved(key, uid: "\(arrival)")]
+        self.settle()
     }
 
-    /// Passes a new version of the pod to the loop, as the watch does.
-    private mutating func show(_ pod: ObservedPod, after events: [Event] = []) -> [Action] {
-        self.version += 1
-        var pod = pod
-        pod.version = self.version
-        return self.loop.apply(events + [.podChanged(pod)], atMillis: self.nowMillis)
+    /// Single pods of one priority need no analysis.
+    package mutating func analysis() -> Analysis? { nil }
+
+    package mutating func perform(_ action: Action) {
+        guard var pod = self.loop.pod(action.target.key) else { return }
+        switch action.kind {
+        case .nominate(_, let node): pod.state.nominatedNode = node
+        case .bind(_, let assignment), .release(_, let assignment):
+            self.placed = assignment
+            Self.bind(&pod, by: assignment)
+        case .evict, .read: return
+        }
+        pod.version += 1
+        self.events += [.finished(action.id, .succeeded), .podChanged(pod)]
     }
 
     private static func bind(_ pod: inout ObservedPod, by assignment: Assignment) {

@@ -114,4 +114,22 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     package var bookingTimes = BookingTimes()
 
     public init() {}
+
+    /// What `berth controller` runs with an empty `berth.yaml`.
+    package static var controllerDefaults: ControlLoopConfiguration {
+        var configuration = ControlLoopConfiguration().ofController
+        configuration.planner.preempts = true
+        configuration.planner.queue = .standard
+        configuration.nominatesReleases = true
+        return configuration
+    }
+
+    /// These settings for a caller that answers the whole `Output`, as the controller does.
+    package var ofController: ControlLoopConfiguration {
+        var configuration = self
+        configuration.worksInBackground = true
+        configuration.storesHolds = true
+        configuration.triesEvictions = true
+        return configuration
+    }
 }

@@ -2,20 +2,6 @@ import ControlLoop
 import SchedulingCycle
 import SchedulingModel
 
-extension ControlLoopConfiguration {
-    /// What `berth controller` runs with an empty `berth.yaml`.
-    static var controllerDefaults: ControlLoopConfiguration {
-        var configuration = ControlLoopConfiguration()
-        configuration.planner.preempts = true
-        configuration.planner.queue = .standard
-        configuration.nominatesReleases = true
-        configuration.worksInBackground = true
-        configuration.storesHolds = true
-        configuration.triesEvictions = true
-        return configuration
-    }
-}
-
 /// The settings of the simulated Berth: the controller's defaults with shorter waits, and the options of the world.
 extension ChaosWorld {
     /// The first and the longest backoff before a refused offering is tried again.

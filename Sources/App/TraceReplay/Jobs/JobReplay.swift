@@ -1,5 +1,5 @@
 import CapacityPlanner
-import ControlLoop
+package import ControlLoop
 import SchedulingCycle
 import SchedulingModel
 
@@ -45,8 +45,8 @@ package struct JobReplay: LoopReplay {
     /// Until when analyses follow each other at the usual pace.
     private var hurriesUntilSeconds = Int64.min
     private let checkpoints: Checkpoints
-    var loop: ControlLoop
-    var records: RecordsInMemory = RecordsInMemory()
+    package var loop: ControlLoop
+    package var records: RecordsInMemory = RecordsInMemory()
     private var cloud: ReplayCloud?
     private var script: ReplayScript?
     private var outcomes: [JobOutcome]
@@ -61,9 +61,9 @@ package struct JobReplay: LoopReplay {
     private var healthChanges: ArraySlice<(seconds: Int64, node: Int, isFaulty: Bool)>
     private var lastPublishedCycle: UInt64 = 0
     private var arrivedCount = 0
-    private(set) var now: Int64
-    var nextAnalysisSeconds = Int64.min
-    var events: [Event] = []
+    package private(set) var now: Int64
+    package var nextAnalysisSeconds = Int64.min
+    package var events: [Event] = []
     private var version: UInt64 = 0
 
     package init(_ setup: Setup) {
@@ -143,25 +143,26 @@ package struct JobReplay: LoopReplay {
     }
 
     /// If no job waits, an analysis can only choose spares, or change the bought nodes.
-    var needsAnalysis: Bool {
+    package var needsAnalysis: Bool {
         self.loop.wantsAnalysis && (self.asksForSpares || self.cloud != nil || self.attempts.count > self.endings.count)
     }
 
     // MARK: The loop
 
-    var analysisPauseSeconds: Int64 {
+    package var analysisPauseSeconds: Int64 {
         // Only analyses buy nodes.
         guard self.cloud == nil else { return 1 }
         return self.hurriesUntilSeconds <= self.now ? self.calmSecondsBetweenAnalyses : Self.secondsBetweenAnalyses
     }
 
-    mutating func finishStep(_ output: Output) {
-        for action in output.poolActions {
-            if case .mark(let pod, _) = action.kind, let job = self.jobByPod[pod.key] {
-                self.attempts[job]?.hasNotice = true
-            }
-            self.show(self.cloud?.perform(action, atSeconds: self.now) ?? [])
+    package mutating func perform(_ action: PoolAction) {
+        if case .mark(let pod, _) = action.kind, let job = self.jobByPod[pod.key] {
+            self.attempts[job]?.hasNotice = true
         }
+        self.show(self.cloud?.perform(action, atSeconds: self.now) ?? [])
+    }
+
+    package mutating func note(_ output: Output, after events: [Event]) {
         if self.loop.isAnalysisAwaited { self.nextAnalysisSeconds = min(self.nextAnalysisSeconds, self.now + 1) }
         self.noteEstimates()
     }
@@ -208,7 +209,7 @@ package struct JobReplay: LoopReplay {
         }
     }
 
-    mutating func perform(_ action: Action) throws(JobReplayFault) {
+    package mutating func perform(_ action: Action) throws(JobReplayFault) {
         guard let job = self.jobByPod[action.target.key], let attempt = self.attempts[job],
             let rank = attempt.pods.firstIndex(where: { $0.state.key == action.target.key })
         else { return self.events.append(.finished(action.id, .notFound)) }

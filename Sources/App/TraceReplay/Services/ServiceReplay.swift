@@ -24,11 +24,11 @@ package struct ServiceReplay: LoopReplay {
         var run: Int?
     }
 
-    var loop: ControlLoop
-    var events: [Event]
-    var records: RecordsInMemory = RecordsInMemory()
-    var nextAnalysisSeconds: Int64 = .min
-    private(set) var now: Int64 = 0
+    package var loop: ControlLoop
+    package var events: [Event]
+    package var records: RecordsInMemory = RecordsInMemory()
+    package var nextAnalysisSeconds: Int64 = .min
+    package private(set) var now: Int64 = 0
     /// In the order of their starts.
     package private(set) var runs: [ReplicaRun] = []
 
@@ -89,10 +89,10 @@ package struct ServiceReplay: LoopReplay {
 
     // MARK: The loop
 
-    var needsAnalysis: Bool { self.loop.wantsAnalysis }
-    var analysisPauseSeconds: Int64 { 1 }
+    package var needsAnalysis: Bool { self.loop.wantsAnalysis }
+    package var analysisPauseSeconds: Int64 { 1 }
 
-    mutating func perform(_ action: Action) throws(JobReplayFault) {
+    package mutating func perform(_ action: Action) throws(JobReplayFault) {
         let key = action.target.key
         guard let pod = self.pods[key] else { return self.events.append(.finished(action.id, .notFound)) }
         if case .read = action.kind { return self.events.append(.finished(action.id, .found(pod.observed))) }
@@ -106,14 +106,11 @@ package struct ServiceReplay: LoopReplay {
         }
     }
 
-    mutating func finishStep(_ output: Output) {
-        for action in output.poolActions { self.show(self.cloud.perform(action, atSeconds: self.now)) }
-        for cleanup in output.cleanups {
-            if case .setDeletionCost(let cost) = cleanup.kind {
-                self.update(cleanup.target.key) { $0.deletionCost = .written(cost) }
-            }
-            self.loop.finish(cleanup, atMillis: self.now * 1000)
-        }
+    package mutating func perform(_ action: PoolAction) { self.show(self.cloud.perform(action, atSeconds: self.now)) }
+
+    package mutating func perform(_ cleanup: Cleanup) {
+        guard case .setDeletionCost(let cost) = cleanup.kind else { return }
+        self.update(cleanup.target.key) { $0.deletionCost = .written(cost) }
     }
 
     private mutating func show(_ events: [Event]) {
