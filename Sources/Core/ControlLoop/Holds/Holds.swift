@@ -250,7 +250,6 @@ struct Holds: Sendable {
             self.launchEnds[launch.claim.token] = .max
         }
         self.replacements.formUnion(view.launches.busy.filter { $0.claim.replaces != nil }.map(\.claim.token))
-        // The closure of a filter would copy the whole view.
         for token in self.replacements where view.launches[token].map(view.awaitsMove) != true {
             self.replacements.remove(token)
         }
@@ -301,9 +300,10 @@ struct Holds: Sendable {
     private static func standIns(
         of gang: PodGroupKey, onNodesOf claims: [LaunchClaim], _ view: ClusterView
     ) -> [PodState] {
-        let nodes = claims.flatMap(\.machines).filter { $0.phase != .leaving }.compactMap {
+        let named = claims.flatMap(\.machines).filter { $0.phase != .leaving }.compactMap {
             view.cluster.nodeByMachine[$0.id]
         }
+        let nodes = named + claims.filter { $0.phase == .launching }.flatMap(view.earlyNodes)
         guard !nodes.isEmpty else { return [] }
         let waiting = view.stayingMembers(of: gang).filter { $0.state.usesDevices && view.place(of: $0) == nil }
         let machineCount = max(nodes.count, claims.reduce(0) { $0 + $1.count })
@@ -330,6 +330,17 @@ extension PodLocations {
 }
 
 extension ClusterView {
+    /// The nodes that have joined before the provider has named the launch's machines, as far as they look like those.
+    ///
+    /// - Complexity: O(nodes).
+    fileprivate func earlyNodes(of claim: LaunchClaim) -> [NodeName] {
+        let young = self.nodes.values.filter {
+            $0.creationSeconds > 0 && $0.creationSeconds >= claim.sinceMillis / 1000 - 5 && self.claim(of: $0) == nil
+                && self.templates.offering(of: $0)?.id == NodeOffering.ID(pool: claim.pool, key: claim.offering)
+        }
+        return Array(young.map(\.name).sorted().prefix(claim.count))
+    }
+
     /// Whether members of the gang have nodes, but fewer than its minimum.
     func isBelowMinimum(_ gang: PodGroupKey) -> Bool {
         let placed = self.stayingMembers(of: gang).filter { self.place(of: $0) != nil }.map(\.state)
