@@ -33,7 +33,7 @@ extension ControlLoop {
     func surveyCapacity(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Instant) -> CapacitySurvey {
         let view = self.view(at: now)
         guard self.isLeader else {
-            var decision = view.previewPurchases(plan, snapshot, self.purchasing)
+            var decision = self.previewPurchases(plan, snapshot, now)
             if self.configuration.isDryRun {
                 decision.gangMove = self.moves.forGangs.survey(
                     plan, snapshot, on: self.compiled, bought: decision, view)

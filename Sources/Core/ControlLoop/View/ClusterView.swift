@@ -3,9 +3,9 @@ import SchedulingModel
 
 /// What the loop's parts may read: the cluster, the pools, and what has been decided so far.
 ///
-/// A view is a value that later commands do not change. Keep it only for one call: while it lives, each change of the
+/// It is a class so that closures do not copy its fields. Later commands do not change a view. Keep it only for one call: while it lives, each change of the
 /// loop copies the changed collection.
-struct ClusterView: PodLocations {
+final class ClusterView: PodLocations, Sendable {
     let configuration: ControlLoopConfiguration
     let now: Instant
     let cluster: ObservedState
@@ -16,9 +16,25 @@ struct ClusterView: PodLocations {
     let turns: ServiceTurns
     let pinned: PinnedPods
     let pausedControllers: Set<ControllerKey>
-    var templates: PoolTemplates
-    var launches: NodeLaunches
-    var interrupted: InterruptedNodes
+    let templates: PoolTemplates
+    let launches: NodeLaunches
+    let interrupted: InterruptedNodes
+
+    init(of loop: borrowing ControlLoop, at now: Instant) {
+        self.now = now
+        self.history = loop.moves.history
+        self.configuration = loop.configuration
+        self.cluster = loop.cluster
+        self.decisions = loop.decisions
+        self.scaleDowns = loop.scaleDowns
+        self.deadNodes = loop.deadNodes
+        self.turns = loop.turns
+        self.pinned = loop.pinned
+        self.pausedControllers = loop.pausedControllers
+        self.templates = loop.templates
+        self.launches = loop.launches
+        self.interrupted = loop.interrupted
+    }
 
     var poolView: PoolView { PoolView(cluster: self.cluster, templates: self.templates, now: self.now) }
 

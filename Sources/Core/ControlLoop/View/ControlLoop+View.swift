@@ -8,14 +8,7 @@ extension ControlLoop: PodLocations {
 
     var view: ClusterView { self.view(at: self.now) }
 
-    func view(at now: Instant) -> ClusterView {
-        ClusterView(
-            configuration: self.configuration, now: now, cluster: self.cluster, decisions: self.decisions,
-            scaleDowns: self.scaleDowns, history: self.moves.history, deadNodes: self.deadNodes, turns: self.turns,
-            pinned: self.pinned,
-            pausedControllers: self.pausedControllers, templates: self.templates, launches: self.launches,
-            interrupted: self.interrupted)
-    }
+    func view(at now: Instant) -> ClusterView { ClusterView(of: self, at: now) }
 
     var poolView: PoolView { PoolView(cluster: self.cluster, templates: self.templates, now: self.now) }
 
