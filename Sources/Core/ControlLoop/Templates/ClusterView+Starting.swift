@@ -36,7 +36,8 @@ extension ClusterView {
                 // An unreachable node does not count as starting.
                 guard node.health.state != .unreachable else { continue }
                 let isExpected = machine.phase == .expected
-                let mayStart = self.now < until && self.scaleDowns[node.name] == nil
+                let mayStart =
+                    self.now < until && self.scaleDowns[node.name] == nil && !node.taints.contains(.unschedulable)
                 guard isExpected || mayStart && isIncomplete(node, offering) else { continue }
                 found[node.name] = (
                     offering, StartingNode(state: node, token: isExpected ? claim.token : nil, untilMillis: until)
