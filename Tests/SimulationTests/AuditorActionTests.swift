@@ -128,7 +128,7 @@ struct AuditorActionTests {
 
     @Test("pods that are placed on a node without enough capacity")
     func overCommitted() {
-        var world = ChaosWorld(seed: 1, options: ChaosOptions())
+        var world = ChaosWorld(seed: 1, options: ChaosOptions.plain)
         let workload = SimulatedWorkload(name: "w", podCount: 2, devicesPerPod: 5, priority: 0, mechanism: .binding)
         world.auditor.noteNode(.simulated("n0", Hardware(devices: 8), rack: nil), atMillis: 0)
         for index in 0...1 {

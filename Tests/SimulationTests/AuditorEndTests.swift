@@ -21,7 +21,7 @@ struct AuditorEndTests {
 
     /// A world with one node of 8 devices.
     private static func finding(_ change: (inout ChaosWorld) -> Void) -> String? {
-        var world = ChaosWorld(seed: 1, options: ChaosOptions())
+        var world = ChaosWorld(seed: 1, options: ChaosOptions.plain)
         world.store.put(NodeState.simulated("n0", Hardware(devices: 8), rack: "r0"))
         change(&world)
         return world.auditor.finalFinding(of: world)
@@ -166,7 +166,7 @@ struct AuditorEndTests {
 
     @Test("more machines than the pool allows")
     func tooMany() {
-        var world = ChaosWorld(seed: 1, options: ChaosOptions())
+        var world = ChaosWorld(seed: 1, options: ChaosOptions.plain)
         world.cloud = SimulatedCloud(pools: [Self.pool()])
         world.cloud.setCapacity(3, of: Self.spot)
         _ = world.store.record(Self.claim(["m0"]))
@@ -184,7 +184,7 @@ struct AuditorEndTests {
         var pool = Self.pool()
         pool.offerings[0].pricePerHourMicroUSD = 7
         pool.spendLimits = [SpendLimit(.total, maxPerHourMicroUSD: 6)]
-        var world = ChaosWorld(seed: 1, options: ChaosOptions())
+        var world = ChaosWorld(seed: 1, options: ChaosOptions.plain)
         world.cloud = SimulatedCloud(pools: [pool])
         world.cloud.setCapacity(1, of: Self.spot)
         _ = world.store.record(Self.claim(["m0"]))
@@ -196,7 +196,7 @@ struct AuditorEndTests {
 
     /// A machine with a pod, and an unused one of the same kind that was bought to replace it.
     private static func replacing() -> (world: ChaosWorld, claim: LaunchClaim) {
-        var world = ChaosWorld(seed: 1, options: ChaosOptions())
+        var world = ChaosWorld(seed: 1, options: ChaosOptions.plain)
         world.cloud = SimulatedCloud(pools: [Self.pool()])
         world.cloud.setCapacity(2, of: Self.spot)
         for token in ["t", "u"] { _ = world.cloud.make(Self.spot, of: "gpus", token: token, atMillis: 0) }
@@ -229,7 +229,7 @@ struct AuditorEndTests {
 
     @Test("a taint that cluster-autoscaler would copy")
     func copiedTaint() {
-        var world = ChaosWorld(seed: 1, options: ChaosOptions())
+        var world = ChaosWorld(seed: 1, options: ChaosOptions.plain)
         world.auditor.checkTaint(.scaleDown, on: Self.n0, atMillis: 1)
         #expect(world.auditor.finding == nil)
         world.auditor.checkTaint(Taint(key: "berth.dev/giving-back", effect: .noSchedule), on: Self.n0, atMillis: 1)
@@ -263,7 +263,7 @@ struct AuditorEndTests {
 
     @Test("a claim that is reserved for a pod which is gone is found, and one that holds devices for no pod")
     func leftClaim() {
-        var world = ChaosWorld(seed: 1, options: ChaosOptions())
+        var world = ChaosWorld(seed: 1, options: ChaosOptions.plain)
         #expect(world.auditor.deviceFinding(of: world) == nil)
         world.store.put(Self.deviceClaim { _ in })
         #expect(world.auditor.deviceFinding(of: world) == "ResourceClaim c holds devices for no pod")
@@ -273,7 +273,7 @@ struct AuditorEndTests {
 
     @Test("a NodeClaim that waits for its machine for too long is found, and one that is left without")
     func waitingClaim() {
-        var world = ChaosWorld(seed: 1, options: ChaosOptions())
+        var world = ChaosWorld(seed: 1, options: ChaosOptions.plain)
         world.leaseHolder = 0
         let offering = OfferingKey(instanceType: "box-8", zone: "a", capacityType: .spot)
         world.karpenter.claims["t-0"] = .init(token: "t", pool: "gpus", offering: offering, bornMillis: 0)

@@ -9,7 +9,7 @@ import Testing
 struct AuditorTests {
     /// - Returns: Whether the auditor reports the broken rule for at least one of several seeds.
     private static func finds(_ rule: BrokenRule, _ words: String, _ change: (inout ChaosOptions) -> Void) -> Bool {
-        var options = ChaosOptions()
+        var options = ChaosOptions.plain
         options.brokenRule = rule
         change(&options)
         let found = (UInt64(1)...40).lazy.compactMap { ChaosRun.run(seed: $0, options: options).finding }
@@ -50,7 +50,7 @@ struct AuditorTests {
         "nodes with less than their pool promises are not bought again and again",
         arguments: Sample.first(1, of: UInt64(1)...12))
     func nodesFallShort(seed: UInt64) {
-        var options = ChaosOptions()
+        var options = ChaosOptions.plain
         (options.seller, options.nodesFallShort) = (.cloud, true)
         #expect(ChaosRun.run(seed: seed, options: options).finding == nil)
     }
@@ -81,7 +81,7 @@ struct AuditorTests {
 
     @Test("a purchase for a pod that fits on a machine which is already bought is found")
     func boughtTwice() {
-        var world = ChaosWorld(seed: 1, options: ChaosOptions())
+        var world = ChaosWorld(seed: 1, options: ChaosOptions.plain)
         world.cloud = SimulatedCloud(pools: [AuditorEndTests.pool()])
         var replica = SimulatedReplica(seed: 1, seesWhole: true)
         let workload = SimulatedWorkload(name: "w", podCount: 1, devicesPerPod: 8, priority: 0, mechanism: .binding)
@@ -104,7 +104,7 @@ struct AuditorTests {
 
     @Test("a machine that is deleted while pods run on it is found, and an incomplete gang that no plan explains")
     func placedPod() throws {
-        var world = ChaosWorld(seed: 1, options: ChaosOptions())
+        var world = ChaosWorld(seed: 1, options: ChaosOptions.plain)
         let workload = SimulatedWorkload(
             name: "w", podCount: 2, devicesPerPod: 1, priority: 0, mechanism: .binding, minMember: 2)
         world.store.put(NodeState.simulated("m1", Hardware(devices: 8), rack: "a"))

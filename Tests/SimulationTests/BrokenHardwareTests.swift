@@ -5,7 +5,7 @@ import Testing
 @Suite("Simulated worlds with broken hardware", .longCalculation)
 struct BrokenHardwareTests {
     private static func run(_ seed: UInt64, breaking rule: BrokenRule? = nil) -> ChaosOutcome {
-        var options = ChaosOptions()
+        var options = ChaosOptions.plain
         options.hasBrokenHardware = true
         options.brokenRule = rule
         return ChaosRun.run(seed: seed, options: options)
@@ -29,7 +29,7 @@ struct BrokenHardwareTests {
 
     @Test("every rule holds when a gang on bought nodes gets a spare")
     func boughtSpare() throws {
-        var options = ChaosOptions()
+        var options = ChaosOptions.plain
         (options.hasBrokenHardware, options.hasSpotShortages, options.seller) = (true, true, .cloud)
         (options.nodesFallShort, options.deviceClaims) = (false, false)
         let outcome = [UInt64(1), 5, 6, 10].lazy.map { ChaosRun.run(seed: $0, options: options) }

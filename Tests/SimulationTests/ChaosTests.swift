@@ -7,7 +7,7 @@ import Testing
 struct ChaosTests {
     @Test("the same seed gives the same outcome, step by step")
     func repeats() {
-        var options = ChaosOptions()
+        var options = ChaosOptions.plain
         options.keepsTrace = true
         options.chaosMillis = 60_000
         #expect(ChaosRun.run(seed: 7, options: options) == ChaosRun.run(seed: 7, options: options))
@@ -78,27 +78,36 @@ struct ChaosTests {
         ])
     func onceFailed(seed: UInt64, why: String) {
         #expect(
-            ChaosRun.run(seed: seed).finding == nil, "\(why): berth simulate chaos --seeds 1 --from \(seed) --trace")
+            ChaosRun.run(seed: seed, options: .plain).finding == nil, "\(why)")
     }
 
     @Test("no reservation waits for the end of a pod that has only a reservation itself", .allSeedsOnly)
     func awaitsReservedPod() {
-        var options = ChaosOptions()
+        var options = ChaosOptions.plain
         options.hasEverything = true
         #expect(ChaosRun.run(seed: 133, options: options).finding == nil)
     }
 
     @Test("new nodes may be kept for a request of Kueue, whose gang has no pods yet", .allSeedsOnly)
     func keptForRequest() {
-        var options = ChaosOptions()
+        var options = ChaosOptions.plain
         options.hasEverything = true
         #expect(ChaosRun.run(seed: 92081, options: options).finding == nil)
     }
 
     @Test("a node near its known end may be replaced before the watch shows its taint", .allSeedsOnly)
     func replacedBeforeTaint() {
-        var options = ChaosOptions()
+        var options = ChaosOptions.plain
         options.hasEverything = true
         #expect(ChaosRun.run(seed: 92116, options: options).finding == nil)
+    }
+}
+
+extension ChaosOptions {
+    /// Without guarantees, and with ranks that outlive a peer. The seeds that tests name were found in such worlds.
+    static var plain: ChaosOptions {
+        var options = ChaosOptions()
+        (options.hasTeams, options.peersExit) = (false, false)
+        return options
     }
 }

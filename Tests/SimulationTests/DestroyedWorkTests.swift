@@ -141,9 +141,11 @@ struct DestroyedWorkTests {
 
 extension ChaosWorld {
     /// A world without random faults and without nodes. Its one replica leads, and may buy three machines of 8 devices.
-    init(calmWith seller: NodeSeller, breaking rule: BrokenRule?) {
-        var options = ChaosOptions()
-        (options.brokenRule, options.keepsTrace) = (rule, true)
+    init(calmWith seller: NodeSeller, breaking rule: BrokenRule?, isCompany: Bool = false) {
+        var options = ChaosOptions.plain
+        (options.brokenRule, options.keepsTrace, options.hasTeams, options.peersExit) = (
+            rule, true, isCompany, isCompany
+        )
         self.init(seed: 4, options: options)
         self.isHealing = true
         var pool = AuditorEndTests.pool()

@@ -5,7 +5,7 @@ import Testing
 @Suite("Simulated worlds whose kubelets refuse pods or cannot start them", .longCalculation)
 struct FailingKubeletTests {
     private static func run(_ seed: UInt64, breaking rule: BrokenRule? = nil) -> ChaosOutcome {
-        var options = ChaosOptions()
+        var options = ChaosOptions.plain
         options.hasFailingKubelets = true
         options.brokenRule = rule
         return ChaosRun.run(seed: seed, options: options)

@@ -5,7 +5,7 @@ import Testing
 @Suite("Simulated worlds with Kueue", .longCalculation)
 struct KueueWorldTests {
     private static var options: ChaosOptions {
-        var options = ChaosOptions()
+        var options = ChaosOptions.plain
         options.hasKueue = true
         return options
     }

@@ -8,7 +8,7 @@ import Testing
 @Suite("Simulation beside an autoscaler that has work of its own", .longCalculation)
 struct NeighbourWorldTests {
     private static func run(_ seed: UInt64, _ seller: NodeSeller, breaking rule: BrokenRule? = nil) -> ChaosOutcome {
-        var options = ChaosOptions()
+        var options = ChaosOptions.plain
         (options.hasNeighbour, options.seller, options.brokenRule) = (true, seller, rule)
         // Few worlds reach their own limit.
         if rule == .ignoresSpendLimits { options.maxPerHourMicroUSD = 6_000_000 }
@@ -36,7 +36,7 @@ struct NeighbourWorldTests {
 
     @Test("a machine that is kept for a small pod without devices is found", arguments: [0, 1])
     func keptMachine(devices: Int) throws {
-        var world = ChaosWorld(seed: 1, options: ChaosOptions())
+        var world = ChaosWorld(seed: 1, options: ChaosOptions.plain)
         world.neighbour = SimulatedNeighbour()
         world.store.put(NodeState.simulated("m0", Hardware(devices: 8), rack: "a"))
         _ = world.store.record(

@@ -5,7 +5,7 @@ import Testing
 @Suite("Simulation of a spot market that sells out and returns", .longCalculation)
 struct SpotShortageTests {
     private static func run(_ seed: UInt64) -> ChaosOutcome {
-        var options = ChaosOptions()
+        var options = ChaosOptions.plain
         (options.hasSpotShortages, options.seller, options.keepsTrace) = (true, .cloud, true)
         (options.nodesFallShort, options.deviceClaims) = (false, false)
         return ChaosRun.run(seed: seed, options: options)

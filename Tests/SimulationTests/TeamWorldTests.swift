@@ -34,4 +34,51 @@ struct TeamWorldTests {
         let finding = reclaims.note(replica, for: job, among: [replica, job], policy)
         #expect(finding == "replica ml/chat is evicted, although only the jobs of ml borrow")
     }
+
+    /// Three nodes, of which one is guaranteed to team a. Nothing is bought.
+    private static func company(breaking rule: BrokenRule?) -> ChaosWorld {
+        var world = ChaosWorld(calmWith: .cloud, breaking: rule, isCompany: true)
+        (world.store.pools, world.cloud) = ([], SimulatedCloud(pools: [], seller: .cloud))
+        for name in ["n0", "n1", "n2"] { world.store.put(NodeState.simulated(name, Hardware(devices: 8), rack: "a")) }
+        world.relist(0)
+        return world
+    }
+
+    @Test("a notebook that its team's jobs keep from idle GPUs is found", arguments: [nil, BrokenRule.countsJobsFirst])
+    func lockedOut(planted: BrokenRule?) {
+        var world = Self.company(breaking: planted)
+        world.add("job") { $0.team = "a" }
+        world.pass(seconds: 30)
+        world.add("book") { ($0.team, $0.work) = ("a", .session) }
+        world.pass(seconds: 300)
+        let finding = world.auditor.finding ?? world.auditor.finalFinding(of: world)
+        #expect(finding?.contains("ml/book-0") == planted.map { _ in true }, "\(finding ?? "")")
+    }
+
+    @Test(
+        "a take-back that spares the jobs and evicts a service is found",
+        arguments: [nil, BrokenRule.takesReplicasFirst])
+    func darkService(planted: BrokenRule?) {
+        var world = Self.company(breaking: planted)
+        world.add("chat") { ($0.team, $0.work) = ("a", .replica) }
+        world.add("job") { ($0.team, $0.work, $0.podCount) = ("a", .noCheckpoints, 2) }
+        world.pass(seconds: 30)
+        world.add("owner") { $0.team = "b" }
+        world.pass(seconds: 400)
+        let finding = world.auditor.finding
+        #expect(finding?.contains("ml/chat-0") == planted.map { _ in true }, "\(finding ?? "")")
+    }
+
+    @Test("a crashed gang that loses its nodes to newer work is found", arguments: [nil, BrokenRule.ignoresCrashes])
+    func crashedGang(planted: BrokenRule?) {
+        var world = Self.company(breaking: planted)
+        world.add("gang", members: 3) { $0.job = SimulatedJob(backoffLimit: 20, countsEvictions: true) }
+        world.pass(seconds: 30)
+        world.add("rival") { $0.devicesPerPod = 1 }
+        world.pass(seconds: 30)
+        for rank in 0..<3 { world.store.remove(world.workloads[0].podKey(rank)) }
+        world.pass(seconds: 100)
+        let finding = world.auditor.finding
+        #expect(finding?.contains("loses its room") == planted.map { _ in true }, "\(finding ?? "")")
+    }
 }

@@ -66,7 +66,10 @@ extension Auditor {
             for pod in pods where pod.node == nil && pod.isFirm(among: pods, cluster.budgets) {
                 let wanted: [PodState] = pods.filter {
                     $0.controller == pod.controller
-                        || $0.node != nil && $0.fillsGuaranteeFirst(among: pods, cluster.budgets)
+                        || $0.node != nil
+                            && (pod.replica == nil
+                                ? $0.fillsGuaranteeFirst(among: pods, cluster.budgets)
+                                : $0.isFirm(among: pods, cluster.budgets))
                 }
                 if wanted.cardThousandths > 1000 * ChaosWorld.guarantees[team, default: 0] { refused.insert(pod.key) }
             }

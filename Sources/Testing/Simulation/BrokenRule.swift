@@ -55,6 +55,12 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     case ignoresServices
     /// Berth evicts the members of a gang without dry runs.
     case skipsDryRuns
+    /// Berth does not know that the owner of a gang without pods will start it again.
+    case ignoresCrashes
+    /// A team's jobs fill its guarantee like work that cannot be stopped.
+    case countsJobsFirst
+    /// A take-back evicts replicas as if they had consented.
+    case takesReplicasFirst
 
     /// Deadlines at or after this time count as never. A run does not wait for them.
     static let neverMillis: Int64 = 1 << 50
@@ -89,6 +95,10 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
 
     private func distorted(pod: ObservedPod) -> ObservedPod {
         var pod = pod
+        if self == .countsJobsFirst, pod.state.node != nil { pod.state.refusesDisruption = true }
+        if self == .takesReplicasFirst, pod.state.replica != nil {
+            (pod.state.stopCost.hasConsent, pod.state.replica) = (true, nil)
+        }
         if self == .ignoresServices { pod.state.replica = nil }
         if self == .ignoresStopCosts { (pod.state.stopCost, pod.state.jobRetries) = (StopCost(.unstated), nil) }
         return pod
@@ -108,6 +118,7 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
         case .ignoresPodsOfRequests, .ignoresDeletedRequests: break
         case .ignoresSuccessors, .keepsRestOfGang, .keepsRequests, .takesDevicesOfOthers, .forgetsPlanWhenAsked: break
         case .ignoresFaults, .hidesStalledGangs, .ignoresKubelets: break
+        case .ignoresCrashes, .countsJobsFirst, .takesReplicasFirst: break
         }
     }
 }

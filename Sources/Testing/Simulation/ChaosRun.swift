@@ -16,8 +16,10 @@ public struct ChaosOptions: Hashable, Sendable {
     /// Whether the seller also buys for ordinary pods, consolidates and has rules. Nil: in one world of 13, unless
     /// `seller` is set.
     package var hasNeighbour: Bool?
-    /// Whether two teams with guarantees run jobs, services and notebooks.
-    package var hasTeams = false
+    /// Whether two teams with guarantees run jobs, services and notebooks. Nil: in three worlds of five.
+    package var hasTeams: Bool?
+    /// Whether the other ranks of a running gang exit when one is lost, as real ones do.
+    package var peersExit = true
     /// A limit in dollars for the pool beside Karpenter, in place of the one that the seed chooses.
     package var maxPerHourMicroUSD: Int64?
     /// Whether all spot offerings of the `seller` sell out and return, while a gang needs nodes.

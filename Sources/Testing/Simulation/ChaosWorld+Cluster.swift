@@ -27,6 +27,7 @@ extension ChaosWorld {
             if self.deviceAllocator != nil { self.after(20...3000, .freeDeviceClaims(uid: uid)) }
             for index in self.workloads.indices where self.workloads[index].owns(key) {
                 self.jobLoses(uid, of: index)
+                self.endPeers(of: key, in: self.workloads[index])
                 self.after(100...2000, .reconcile(index))
             }
         case .node(let node): if self.lacksDaemons(node) { self.after(200...4000, .runDaemons(node.name)) }

@@ -17,7 +17,7 @@ extension ChaosWorld {
         configuration.planner.searchesFixes = self.searchesFixes
         configuration.planner.provesBound = self.searchesFixes
         if self.hasStreams { configuration.planner.queue.ownerLabel = "app" }
-        if self.options.hasTeams {
+        if self.hasTeams {
             configuration.planner.queue.ownerLabel = SimulatedWorkload.teamLabel
             configuration.planner.queue.guarantees = Self.guarantees
         }

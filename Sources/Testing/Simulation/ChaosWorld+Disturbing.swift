@@ -72,7 +72,7 @@ extension ChaosWorld {
         let isService = !isGang && workload.job == nil && self.generator.once(in: 2)
         workload.work =
             isService ? .replica : self.generator.pick([.checkpoints(seconds: 60), .safeToEvict, .noCheckpoints])
-        if self.options.hasTeams { self.joinTeam(&workload) }
+        if self.hasTeams { self.joinTeam(&workload) }
         if self.health.hasSpares { workload.spareNodes = 1 + self.workloads.count % 2 }
         if self.hasStreams { self.addRunTime(to: &workload) }
         self.note(

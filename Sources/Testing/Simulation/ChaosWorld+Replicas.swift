@@ -76,6 +76,7 @@ extension ChaosWorld {
         let placed = self.replicas[index].loop.placementCycle
         let events = self.options.brokenRule.map { events.map($0.distorted) } ?? events
         self.showConsumers(among: events, to: index)
+        self.showLosses(among: events, to: index, atMillis: time)
         let all = self.addingLateMembers(to: events, for: index)
         let output = self.replicas[index].loop.step(all, atMillis: time)
         let (actions, poolActions) = (output.actions, output.poolActions)
@@ -91,6 +92,7 @@ extension ChaosWorld {
         self.sendMemoryCalls(of: output, from: index)
         self.auditor.checkSight(output, of: self.replicas[index], atMillis: self.now)
         self.replicas[index].forgetNotices()
+        self.checkCrashedGangs(actions, of: index, atMillis: time)
         self.publishToExtender(of: index)
         if !actions.isEmpty {
             self.auditor.check(actions, of: self.replicas[index], atMillis: self.now)

@@ -82,6 +82,7 @@ struct ChaosWorld {
     let hasStreams: Bool
     /// Whether controllers create the leaders of some gangs first.
     let hasLateMembers: Bool
+    let hasTeams: Bool
     /// Whether plans have fixes and bounds. These are slow, and only advice.
     let searchesFixes: Bool
     var memories: RecordsInMemory = RecordsInMemory()
@@ -135,6 +136,7 @@ struct ChaosWorld {
         self.health = HealthState(seed: seed, hasBrokenHardware: self.hasBrokenHardware)
         self.kubelets = KubeletFaults(seed: seed, occur: options.hasFailingKubelets ?? (seed % 19 == 18))
         self.hasStreams = options.hasStreams ?? (hasEverything || seed % 11 == 10)
+        self.hasTeams = options.hasTeams ?? (seed % 5 < 3)
         self.hasLateMembers = hasEverything || seed % 8 == 5
         self.searchesFixes = seed % 10 == 9
         self.generator = SeededGenerator(seed: seed)

@@ -32,6 +32,8 @@ struct SimulatedReplica {
     private var readPods: [PodKey: ObservedPod] = [:]
 
     var purchases = Purchases()
+    /// The first loss of each gang that the process has seen.
+    var crashes: [PodGroupKey: SeenCrash] = [:]
     /// The process's launches through NodeClaims or ProvisioningRequests, by token.
     var orders: [String: OrderMemory] = [:]
     var extender = SimulatedExtender()
@@ -58,6 +60,7 @@ struct SimulatedReplica {
         self.extender = SimulatedExtender()
         self.purchases = Purchases()
         self.orders = [:]
+        self.crashes = [:]
         self.requests = RequestView()
         self.lateMembers = []
     }
