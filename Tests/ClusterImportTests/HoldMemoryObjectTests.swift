@@ -28,7 +28,13 @@ struct HoldMemoryObjectTests {
                     resource: .nvidiaGPU, kind: kind, count: 2, memoryMiBPerDevice: 10, thousandthsPerDevice: 250)
             ]
             memory.successors.append(successor)
+            memory.history.lastMoves[workload] = 3
+            memory.history.pauses[.init(of: workload, from: .offSpot)] = 4
         }
+        var losses = WorkHistory.Losses(atSeconds: 2)
+        (losses.evictionCount, losses.lostRuns, losses.waitingSinceSeconds) = (3, .init(count: 2, seconds: 60), 1)
+        memory.history.inherited[PodKey(namespace: "ml", name: "p")] = losses
+        memory.history.expected[ControllerKey(namespace: "ml", name: "p")] = [losses, .init(atSeconds: 5)]
         #expect(try Self.read(["data": HoldMemoryObject.data(of: memory)]) == memory)
     }
 

@@ -127,7 +127,8 @@ struct BackToSpotTests {
             machines: [Self.claim, new].flatMap { claim in
                 claim.machines.map { .init(id: $0.id, offering: claim.offering, token: claim.token) }
             })
-        world.pass(70_000)
+        // The pods may not have had their notice yet.
+        world.pass(90_000)
         #expect(Moves.evicted(world) == ranks.map { "g-\($0) off m\($0 + 1)" })
         #expect(!world.briefs.contains { $0.contains("launching") || $0.hasPrefix("taint m2") })
     }

@@ -159,8 +159,9 @@ struct ConsolidationMemoryTests {
         Moves.settle(&world)
         #expect(Moves.evicted(world) == ["a off m1"])
         // The test began at 1,000,000 s and the move was 605 s later. The workload is then not moved for 4 hours.
-        let until: Int64 = 1_015_005_000
-        #expect(world.written["t-m2"]?.restsUntilMillis == until)
+        world.pass(10_000)
+        #expect(Array(world.records.holds.history.pauses.values) == [1_015_005])
+        // Earlier releases stored that in a claim.
         var after = Self.restarted(
             [
                 Self.claim("m1", CapacityWorld.spot, restsUntilMillis: 1_003_600_000),

@@ -10,8 +10,11 @@ struct ProtectionTableTests {
             path: "../../docs/reference/evictions.md")
         let lines = String(decoding: try Data(contentsOf: file), as: UTF8.self).split(
             separator: "\n", omittingEmptySubsequences: false)
-        let rows = lines.drop { !$0.hasPrefix("| cause |") }.dropFirst(2).prefix { $0.hasPrefix("|") }
-        let marks = rows.map { $0.split(separator: "|").dropFirst().map { $0 == " yes " } }
-        #expect(marks == EvictionCause.allCases.map { Protection.allCases.map($0.respects.contains) })
+        func marks(_ title: String) -> [[Bool]] {
+            let rows = lines.drop { !$0.hasPrefix("| \(title) |") }.dropFirst(2).prefix { $0.hasPrefix("|") }
+            return rows.map { $0.split(separator: "|").dropFirst().map { $0 == " yes " } }
+        }
+        #expect(marks("purpose") == MovePurpose.allCases.map { MoveObstacle.Kind.allCases.map($0.respects.contains) })
+        #expect(marks("cause") == EvictionCause.allCases.map { Protection.allCases.map($0.respects.contains) })
     }
 }
