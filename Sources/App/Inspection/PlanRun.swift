@@ -412,6 +412,9 @@ extension InputDoubt {
     /// Whether the warning matters. Missing pods matter only if there is something to place. A launch matters only
     /// if it would start in part.
     fileprivate func concerns(_ plan: Plan) -> Bool {
+        if self.code == .cardsOfAgent {
+            return !Set(self.objects).isDisjoint(with: plan.pending.map { "Pod \($0.pod)" })
+        }
         if self.code == .partialLaunch {
             let members = Set(self.objects)
             return (1..<max(1, members.count)).contains(plan.pending.count { members.contains("Pod \($0.pod)") })

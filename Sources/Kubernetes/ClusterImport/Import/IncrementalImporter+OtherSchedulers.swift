@@ -8,6 +8,7 @@ extension IncrementalImporter {
         let all = self.pods.values.flatMap(\.values)
         let pending = all.filter { $0.state?.schedulingPhase == .pending }
         return self.unappliedQueues(pending, others) + Self.unservedShares(pending) + Self.launches(all)
+            + self.podsBesideHAMi(pending)
     }
 
     private static func titles(_ pods: [TrackedPod]) -> [String] { pods.map { "Pod \($0.key)" }.sorted() }
@@ -51,6 +52,33 @@ extension IncrementalImporter {
             + "KAI's scheduler gives a card to a pod that declares its part by an annotation alone; request "
             + "nvidia.com/gpu: 1 on nodes that share their cards, and declare the part with berth.dev/gpu-fraction"
         return [InputDoubt(.unservedShares, message, objects: pods)]
+    }
+
+    private func podsBesideHAMi(_ pending: [TrackedPod]) -> [InputDoubt] {
+        guard !self.objects.registeredCards.isEmpty else { return [] }
+        let (scheduler, gate) = (SharingAgent.hami.schedulerName, self.configuration.placementGate)
+        let users = pending.filter { $0.state?.deviceRequests.isEmpty == false }
+        let bound = Self.titles(users.filter { $0.wire?.spec.schedulerName == BerthConfiguration.bindingSchedulerName })
+        var doubts: [InputDoubt] = []
+        if !bound.isEmpty {
+            let message =
+                "pods with schedulerName: berth get no card on the nodes that HAMi shares; to use those, remove that line, "
+                + "add the gate \(gate), and list \(scheduler) in schedulerNames in berth.yaml"
+            doubts.append(InputDoubt(.cardsOfAgent, message, objects: bound))
+        }
+        let gated = Self.titles(
+            users.filter { pod in
+                pod.wire.map {
+                    $0.metadata.uid == nil && $0.spec.schedulerName == nil && $0.spec.schedulingGates.contains(gate)
+                } == true
+            })
+        if !gated.isEmpty, self.configuration.schedulerNames.allSatisfy(BerthConfiguration().schedulerNames.contains) {
+            let message =
+                "HAMi will give \(InputDoubt.list(gated)) its own scheduler, so the plan does not hold; add \(scheduler) to "
+                + "schedulerNames in berth.yaml"
+            doubts.append(InputDoubt(.unservedShares, message, objects: gated))
+        }
+        return doubts
     }
 
     /// One warning for each launch of SkyPilot with several pods that are no gang. It applies only if the plan leaves a

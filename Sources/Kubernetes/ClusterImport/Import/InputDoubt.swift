@@ -43,6 +43,8 @@ public struct InputDoubt: Hashable, Sendable {
         case unservedShares = "UnservedShares"
         /// Only some pods of a launch of SkyPilot get a node.
         case partialLaunch = "PartialLaunch"
+        /// Pods that Berth binds itself wait, and cannot use the cards that HAMi shares.
+        case cardsOfAgent = "CardsOfAgent"
         /// Nodes are bought from pools that Berth derived from the cluster's objects.
         case foundPools = "FoundPools"
         /// Nodes would be bought without any limit in dollars.
