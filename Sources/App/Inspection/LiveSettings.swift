@@ -22,9 +22,13 @@ struct LiveSettings {
         var (file, obstacle): (InputFile?, String?) = (own, nil)
         do throws(KubernetesError) {
             let found = try await Self.installations(configuration: own, client)
-            if found.count > 1 {
+            if found == nil, own == nil {
+                self.notes.append(
+                    "note: Berth is not in \(Self.usualNamespace), and you may not search other namespaces; "
+                        + "this answer uses the default settings")
+            } else if let found, found.count > 1 {
                 obstacle = "Berth is installed in \(found.map(\.namespace).joined(separator: " and "))"
-            } else if let installation = found.first {
+            } else if let installation = found?.first {
                 self.note(installation)
                 let name = "the ConfigMap \(installation.namespace)/berth"
                 if installation.configurationBytes.isEmpty {
@@ -48,16 +52,17 @@ struct LiveSettings {
         if own == nil { self.dropPrometheus() }
     }
 
-    /// The one in the usual namespace. Otherwise all others, as far as the user may list Deployments.
+    /// The one in the usual namespace. Otherwise all others, or nil if the user may not list Deployments.
     private static func installations(
         configuration file: InputFile?, _ client: KubernetesClient
-    ) async throws(KubernetesError) -> [Installation] {
+    ) async throws(KubernetesError) -> [Installation]? {
         if let usual = try await Installation(in: Self.usualNamespace, configuration: file, client) { return [usual] }
         let listed = try? await client.list(
             ResourcePath(apiVersion: "apps/v1", plural: "deployments"),
             ListSelection(labelSelector: "app.kubernetes.io/name=berth", fieldSelector: "metadata.name=berth"))
+        guard let listed else { return nil }
         var found: [Installation] = []
-        for object in listed?.objects ?? [] {
+        for object in listed.objects {
             if let one = try await Installation(in: object.key.namespace, configuration: file, client) {
                 found.append(one)
             }
