@@ -25,6 +25,8 @@ public struct PodGroup: Hashable, Sendable {
     package var serves = false
     /// Whether the members wait for each other, so that the workload cannot run with a lower minimum.
     package var hasFixedSize = false
+    /// Whether the subgroups are Jobs that have topologies of their own, and that their owner may restart one by one.
+    package var hasSeparateJobs = false
     /// Whether preemption must evict all members or none, even those above the minimum.
     package var isEvictedWhole = false
     /// Whether preemption takes single members: the gang is only inferred, and its Job would fail if it lost them all.

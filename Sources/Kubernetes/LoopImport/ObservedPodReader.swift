@@ -25,11 +25,7 @@ package struct ObservedPodReader {
         if state.node == nil, let name = object.value["spec"]?["schedulingGroup"]?["podGroupName"]?.string {
             pod.schedulingGroup = PodGroupKey(namespace: state.key.namespace, name: name)
         }
-        if let group = state.launchedGroup {
-            let ready = object.value["status"]?["conditions"]?.elements.first { $0["type"]?.string == "Ready" }
-            let least = ready?["status"]?.string == "True" ? 3 : 1
-            pod.launcher = Launcher(of: group, isFailing: object.containerRestartCount >= least)
-        }
+        if let group = state.launchedGroup { pod.launcher = Self.launcher(object, of: group) }
         pod.graceSeconds = UInt16(clamping: object.value["spec"]?["terminationGracePeriodSeconds"]?.integer ?? 0)
         pod.followsMove = annotations?[PlacementMarks.followsMove] != nil
         pod.wasEvicted = state.isTerminating && Self.hasEvictionCondition(object.value)
@@ -39,6 +35,17 @@ package struct ObservedPodReader {
         pod.lostMember = state.group == nil ? nil : Self.lostMember(namedBy: object)
         if pod.isPinnedByUs, state.node == nil { pod.schedulerVerdict = Self.schedulerVerdict(on: object) }
         return pod
+    }
+
+    private static func launcher(_ pod: ManifestObject, of group: PodGroupKey) -> Launcher {
+        let status = pod.value["status"]
+        let ready = status?["conditions"]?.elements.first { $0["type"]?.string == "Ready" }
+        var launcher = Launcher(
+            of: group, isFailing: pod.containerRestartCount > 0 && ready?["status"]?.string != "True")
+        guard pod.containerRestartCount >= 3 else { return launcher }
+        launcher.exitSeconds = status?["containerStatuses"]?.elements
+            .compactMap { $0["lastState"]?["terminated"]?["finishedAt"]?.string.flatMap(RFC3339.seconds) }.max()
+        return launcher
     }
 
     /// Nil unless a scheduler has tried the pod and failed.

@@ -61,7 +61,11 @@ extension GangRecovery {
         let stuck = view.cluster.terminations.since.keys.compactMap { view.pods[$0]?.state }
             .filter { $0.node.flatMap { view.nodes[$0]?.isDown } ?? false }.compactMap(status.hierarchy.gang(of:))
         let others = self.gangsPlacedByOthers(snapshot, view).union(Set(all.incompleteTopGroups).subtracting(stuck))
-        return status.incompleteTopGroups.filter { lost.contains($0) && !others.contains($0) }
+        return status.incompleteTopGroups.filter { gang in
+            // Earlier releases started the Jobs of a JobSet one by one, and they may be independent.
+            let mayBeSweep = view.groups[gang]?.hasSeparateJobs == true && self.partialGangs.wholeMinimums[gang] == nil
+            return lost.contains(gang) && !others.contains(gang) && !mayBeSweep
+        }
     }
 
     /// The pending pods that get a node if these members are evicted. Empty if the eviction helps because Berth can then

@@ -5,8 +5,10 @@ package import SchedulingModel
 package struct Launcher: Hashable, Sendable {
     /// A group in the gang of the workers.
     let group: PodGroupKey
-    /// Whether it has exited and is not ready again, or has used half of its default retries.
+    /// Whether it has exited, and is not ready again.
     let isFailing: Bool
+    /// When it last exited, in seconds since 1970. Only set once it has used half of its default retries.
+    package var exitSeconds: Int64?
 
     package init(of group: PodGroupKey, isFailing: Bool) {
         self.group = group
@@ -27,7 +29,8 @@ extension ClusterView {
         self.launchersWithoutWorkers.compactMap { pod, gang in
             let hasWorkers: Bool = self.boundMembers(of: gang).contains { $0.key != pod.state.key }
             let isAwaiting: Bool = self.stayingMembers(of: gang).contains { self.place(of: $0) == nil }
-            guard pod.state.node != nil, pod.launcher?.isFailing == true || isAwaiting && !hasWorkers,
+            let hasJustExited: Bool = pod.launcher?.exitSeconds ?? .min > self.wallSeconds - 120
+            guard pod.state.node != nil, pod.launcher?.isFailing == true || hasJustExited || isAwaiting && !hasWorkers,
                 self.mayEvict([pod.state], for: .restart, self.ledger())
             else { return nil }
             return .evict(
@@ -43,7 +46,9 @@ extension ClusterView {
                 let group = pod.launcher?.group, self.groups[group] != nil
             else { continue }
             let gang: PodGroupKey = self.gangs.gang(of: group)
-            if self.isBelowMinimum(gang) || self.holders(of: gang).isEmpty { found.append((pod, gang)) }
+            if self.isBelowMinimum(gang) || self.holders(of: gang).isEmpty && !self.stayingMembers(of: gang).isEmpty {
+                found.append((pod, gang))
+            }
         }
         return found
     }

@@ -79,7 +79,7 @@ struct LateMembers: Sendable {
         let leader: ObservedPod? = real.filter { view.place(of: $0) != nil }.min { $0.state.key < $1.state.key }
         var commands: [Command] = []
         if isDue || real.isEmpty { self.ends[gang] = nil }
-        if leader == nil { self.lapsed.remove(gang) }
+        if leader == nil || real.contains(where: { view.place(of: $0) == nil }) { self.lapsed.remove(gang) }
         if isDue, let leader {
             self.lapsed.insert(gang)
             let hold: LapsedHold = LapsedHold(

@@ -147,7 +147,9 @@ extension ClusterView {
 
     /// When the pod is evicted from its interrupted node. The pod of a job goes early enough for its grace period.
     func evictionTime(of pod: ObservedPod, by notice: InterruptedNodes.Notice) -> Instant {
-        guard pod.state.stopCost.kind != .serves, !pod.state.isDaemonOrStaticPod, !notice.isForRepair else {
+        guard pod.state.stopCost.kind != .serves, pod.state.stopCost.cause != .session, !pod.state.isDaemonOrStaticPod,
+            !notice.isForRepair
+        else {
             return notice.evictMillis
         }
         let earliest = notice.sinceMillis + InterruptedNodes.Notice.checkpointMillis

@@ -112,7 +112,11 @@ struct Interruptions: Sendable {
         }
         let membersByGang = Dictionary(grouping: staying) { view.gangs.gang(of: $0.state) }
         for gang in membersByGang.keys.compactMap(\.self).sorted() {
-            let (members, answer) = (view.holders(of: gang), self.nodes.answers[gang])
+            let answer = self.nodes.answers[gang]
+            let hit = Set(membersByGang[gang, default: []].map(\.state.controller))
+            let members = view.holders(of: gang).filter {
+                view.groups[gang]?.hasSeparateJobs != true || $0.leavesWithPeers || hit.contains($0.state.controller)
+            }
             // A survey forgets the answer while the gang's dry runs are tried.
             let moves =
                 answer == .move
@@ -390,7 +394,8 @@ struct Interruptions: Sendable {
             name, notice,
             .noticed(
                 takenMillis: view.configuration.wallTime(at: notice.takenMillis).millis,
-                evictMillis: view.configuration.wallTime(at: notice.evictMillis).millis),
+                evictMillis: view.configuration.wallTime(at: view.evictionTimes(on: name, by: notice).min() ?? time)
+                    .millis),
             from: source, view)
         self.commands.append(.requestCycle)
     }

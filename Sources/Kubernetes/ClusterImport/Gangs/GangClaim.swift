@@ -42,8 +42,8 @@ struct GangDeclaration {
     var isEvictedWhole = false
     /// Divides the members into subgroups of equal size by rank; nil for none.
     var chunks: GangChunks?
-    /// Whether the topology that the pods request holds for each subgroup, and not for all together.
-    var hasSeparateTopologies = false
+    /// As in `PodGroup`.
+    var hasSeparateJobs = false
 }
 
 /// Divides a group's members by rank into subgroups of equal size.

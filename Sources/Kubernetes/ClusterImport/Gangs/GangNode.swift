@@ -14,9 +14,8 @@ struct GangNode {
     var countsFinished = true
     /// If false, `minMember` is the number of members in the input.
     var isMinimumDeclared = true
-    /// As in `GangDeclaration`.
-    var hasSeparateTopologies = false
     /// As in `PodGroup`.
+    var hasSeparateJobs = false
     var serves = false
     var hasFixedSize = false
     var isEvictedWhole = false
@@ -88,6 +87,7 @@ struct GangNode {
         self.problem = self.problem ?? child.problem
         self.isEvictedWhole = self.isEvictedWhole || child.isEvictedWhole
         self.isNVLinkInferred = self.isNVLinkInferred || child.isNVLinkInferred
+        self.hasSeparateJobs = false
         self.members = child.members
         self.children = child.children
     }

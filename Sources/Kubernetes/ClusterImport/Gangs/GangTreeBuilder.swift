@@ -31,7 +31,7 @@ struct GangTreeBuilder {
         let owners = Set(entries.filter { !$0.pod.isTerminal }.map(\.pod.metadata.controller))
         let entries = entries.filter { !$0.pod.isTerminal || owners.contains($0.pod.metadata.controller) }
         guard !entries.isEmpty, var root = self.node(named: self.identity.name, path: [], entries) else { return nil }
-        if root.hasSeparateTopologies {
+        if root.hasSeparateJobs {
             for index in root.children.indices { self.addTopology(to: &root.children[index]) }
         } else {
             self.addTopology(to: &root)
@@ -79,7 +79,7 @@ struct GangTreeBuilder {
             exclusiveAxis: declaration.exclusiveAxis, problem: declaration.problem.map { GangProblem($0) },
             countsFinished: declaration.countsFinished)
         node.isEvictedWhole = declaration.isEvictedWhole
-        node.hasSeparateTopologies = declaration.hasSeparateTopologies
+        node.hasSeparateJobs = declaration.hasSeparateJobs
         guard parts.isEmpty else {
             for (part, entries) in parts {
                 if let child = self.node(named: part, path: path + [part], entries) { node.children.append(child) }

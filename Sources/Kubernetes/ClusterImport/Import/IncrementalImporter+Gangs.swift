@@ -69,12 +69,14 @@ extension IncrementalImporter {
         self.setFindings(notes.compactMap(self.finding), about: gang.identity)
     }
 
-    /// Berth keeps no capacity for late members beside pods that kube-scheduler places. A JobSet's later Jobs are then
-    /// left out until they have a pod, or the earlier ones would wait for ever.
+    /// Berth keeps no capacity for late members beside pods that kube-scheduler places, and Kueue's request has kept it
+    /// already. A JobSet's later Jobs are then left out until they have a pod, or the earlier ones would wait for ever.
     private func expectedMembers(of gang: TrackedGang) -> [TrackedPod] {
         guard gang.identity.source == .jobSet, gang.members.contains(where: \.isLateMember),
             gang.members.contains(where: {
-                $0.object != nil && $0.wire?.waitsForBerth(gate: self.configuration.placementGate) == false
+                guard $0.object != nil, let pod = $0.wire else { return false }
+                return !pod.waitsForBerth(gate: self.configuration.placementGate)
+                    || pod.metadata.annotations[ProvisioningClass.requestAnnotation] != nil
             })
         else { return gang.members }
         let begun = Set(gang.members.filter { !$0.isLateMember }.map(\.path))
@@ -231,6 +233,7 @@ private struct GangResolution {
         group.invalidCause = problem?.cause
         group.isMinimumDeclared = node.isMinimumDeclared
         group.minPods = node.minPods
+        group.hasSeparateJobs = node.hasSeparateJobs
         group.serves = node.serves
         group.hasFixedSize = node.hasFixedSize
         group.spareNodes = node.spareNodes

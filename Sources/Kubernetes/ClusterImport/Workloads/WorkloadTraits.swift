@@ -6,13 +6,17 @@ struct WorkloadTraits: Equatable {
     private(set) var annotations: [String: String] = [:]
     /// See `JobSpec.runsTasks`.
     let runsTasks: Bool
+    /// Whether a JobSet will resume its suspended Jobs.
+    let resumesJobs: Bool
     /// See `JobSet.sharedGangs`.
     let sharedGangs: [String: JobSet.SharedGang]
 
     init(_ entry: ObjectDirectory.Entry, of kind: ObjectKind) {
         self.runsTasks =
             kind == .job && entry.read(Job.self).map { $0.spec.runsTasks && $0.spec.scheduling == nil } == true
-        self.sharedGangs = kind == .jobSet ? entry.read(JobSet.self)?.sharedGangs ?? [:] : [:]
+        let set: JobSet? = kind == .jobSet ? entry.read(JobSet.self) : nil
+        self.sharedGangs = set?.sharedGangs ?? [:]
+        self.resumesJobs = set.map { !$0.isSuspended && !$0.isFinished } ?? false
         guard let written = entry.object.value["metadata"]?["annotations"] else { return }
         for (key, value) in written.members { self.annotations[key] = value.string ?? self.annotations[key] }
     }

@@ -7,7 +7,12 @@ extension WorkloadExpander {
         let entry =
             stored.flatMap { $0.object.value.identity == workload.object.value.identity ? $0 : nil }
             ?? ObjectDirectory.Entry(workload.object)
-        let job = entry.read(Job.self)
+        var job = entry.read(Job.self)
+        if job?.spec.isSuspended == true, let set = job?.metadata.labels[JobSetKeys.jobSetName],
+            self.objects.traits(of: ObjectKey(.jobSet, workload.namespace, set))?.resumesJobs == true
+        {
+            job?.spec.isSuspended = false
+        }
         self.findings += entry.findings
         if let job { self.expand(job, of: workload) }
     }

@@ -17,7 +17,9 @@ extension GangConventions {
         {
             return GangClaim(identity: pod.identity(.jobSet, "\(set)-\(template)"), path: [name])
         }
-        guard let shared = self.sharedGang(of: pod)?.name ?? pod.metadata.annotations[JobSetKeys.sharedGang] else {
+        guard pod.metadata.annotations[BerthKeys.minMember] == nil,
+            let shared = self.sharedGang(of: pod)?.name ?? pod.metadata.annotations[JobSetKeys.sharedGang]
+        else {
             return GangClaim(identity: pod.identity(.jobSet, name))
         }
         return GangClaim(identity: pod.identity(.jobSet, shared, JobSetKeys.sharedGang), path: [name])
@@ -36,7 +38,7 @@ extension GangConventions {
         guard group.childCount == 0 else {
             // A launcher with accelerators is one of the workers' ranks.
             let hasOneWorld = group.members.contains { $0.isLauncher && $0.requestsAccelerator }
-            return GangDeclaration(hasSeparateTopologies: isShared && !hasOneWorld)
+            return GangDeclaration(hasSeparateJobs: isShared && !hasOneWorld)
         }
         let job = PodGroupKey(namespace: group.identity.namespace, name: group.path.last ?? group.identity.name)
         let labels = group.members.first?.metadata.labels ?? [:]

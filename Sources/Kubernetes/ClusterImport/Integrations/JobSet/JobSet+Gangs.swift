@@ -19,8 +19,11 @@ extension JobSet {
             rounds[job.name] = awaited.max() ?? 0
         }
         let jobsByRound = Dictionary(grouping: self.replicatedJobs.filter(\.joinsOthers)) { rounds[$0.name] ?? 0 }
+        // A launcher without accelerators finds its workers by the name of the set.
+        let hasLauncher: Bool = self.replicatedJobs.contains { $0.name == "launcher" }
         var gangs: [String: SharedGang] = [:]
-        for (_, jobs) in jobsByRound.sorted(by: { $0.key < $1.key }) where jobs.count > 1 || jobs[0].replicas > 1 {
+        for (_, jobs) in jobsByRound.sorted(by: { $0.key < $1.key })
+        where jobs.count > 1 || jobs[0].replicas > 1 || hasLauncher {
             let name: String = gangs.isEmpty ? self.metadata.name : "\(self.metadata.name)-\(jobs[0].name)"
             for (index, job) in jobs.enumerated() {
                 let waits: Bool =
@@ -37,7 +40,7 @@ extension JobSet.ReplicatedJob {
     /// False for Jobs that hold no accelerators while they wait, that run tasks, or whose pods state a minimum of their own.
     fileprivate var joinsOthers: Bool {
         let pod: PodTemplateSpec = self.template.spec.template
-        return self.replicas > 0 && (pod.spec.requestsAccelerator || self.name == "launcher")
+        return self.replicas > 0 && pod.spec.requestsAccelerator
             && !self.template.spec.runsTasks && pod.metadata.annotations[BerthKeys.minMember] == nil
     }
 }
