@@ -62,8 +62,11 @@ extension ControlLoop {
 
     // MARK: Quotas
 
-    /// Takes what the ResourceQuotas of each namespace still allow. The next survey uses it.
-    package mutating func use(quotaRoom: [String: [ResourceName: Int64]]) { self.cluster.quotaRoom = quotaRoom }
+    /// Takes what the ResourceQuotas of each namespace still allow. The next `apply` uses it.
+    package mutating func use(quotaRoom: [String: [ResourceName: Int64]]) {
+        guard exchange(&self.cluster.quotaRoom, with: quotaRoom) != quotaRoom, self.hasPools else { return }
+        self.outbox.requestCycle()
+    }
 
     // MARK: The extender
 

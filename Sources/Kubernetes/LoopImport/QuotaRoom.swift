@@ -29,7 +29,8 @@ package struct QuotaRoom {
     }
 
     private static func room(in quota: ResourceQuota) -> [ResourceName: Int64] {
-        quota.hard.reduce(into: [:]) { room, entry in
+        // A limit of 0 cannot be meant for a running pod.
+        quota.hard.filter { !$0.value.isZero }.reduce(into: [:]) { room, entry in
             let prefix: String = ["requests.", "limits.", "count/"].first(where: entry.key.hasPrefix) ?? ""
             let name: ResourceName = ResourceName(String(entry.key.dropFirst(prefix.count)))
             func amount(_ quantity: Quantity) -> Int64 { ResourceAmounts(asked: [name.rawValue: quantity])[name] }

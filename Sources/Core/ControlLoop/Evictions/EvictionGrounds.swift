@@ -31,9 +31,7 @@ struct EvictionGrounds {
         case .pinnedToLostNode(let node): return nodes.allSatisfy { $0 == nil } && self.view.nodes[node] == nil
         case .pinnedWithoutRoom: return nodes.allSatisfy { $0 == nil }
         case .gangIncomplete(let gang), .gangBroken(let gang):
-            let members = self.view.boundMembers(of: gang)
-            return members.isEmpty
-                || !GangStatus(self.view.gangs.groups(of: gang), members: members).incompleteTopGroups.isEmpty
+            return self.view.boundMembers(of: gang).isEmpty || self.view.hasLostMinimum(gang)
         case .notStarted(let gang): return self.view.boundMembers(of: gang).contains { $0.stall?.isBeforeStart == true }
         case .preempted(let holder), .overran(let holder):
             // Berth does not keep the nominations of single pods that kube-scheduler places.

@@ -110,6 +110,12 @@ struct Holds: Sendable {
     /// Keeps these places for the successors of pods that are evicted at `time`.
     mutating func keep(_ places: [Assignment], forPodsEvictedAt time: Instant, _ view: ClusterView) {
         let created = view.successorTime(of: places.compactMap { view.pods[$0.pod]?.state }, evictedAt: time)
+        let moved = view.stayingPods(places.map(\.pod))
+        let keys = Set(moved.map(\.key))
+        // An earlier move of these pods may have failed.
+        for standIn in Set(moved.map { Self.moved($0, view.gangs.gang(of: $0)) }) {
+            self.successors[standIn]?.removeAll { keys.contains($0.pod.key) }
+        }
         for place in places {
             guard let pod = view.pods[place.pod]?.state else { continue }
             self.noteMove(of: pod, in: view.gangs.gang(of: pod), to: place.node, created)
@@ -217,9 +223,13 @@ struct Holds: Sendable {
     mutating func review(_ view: ClusterView) {
         self.dropArrived(view)
         // A replica may wait for its turn, and that of a StatefulSet gets its successor only when it is gone.
-        let leaving =
-            view.turns.nextLook == nil ? [] : view.decisions.evictions.keys.compactMap { view.pods[$0]?.state }
-        for standIn in Set(leaving.filter { $0.replica != nil }.map { Self.moved($0, view.gangs.gang(of: $0)) }) {
+        // A new leader gives the notice of a replacement again.
+        let mayBeLate = view.turns.nextLook != nil || !view.scaleDowns.steps.isEmpty
+        let leaving = mayBeLate ? view.decisions.evictions.keys.compactMap { view.pods[$0]?.state } : []
+        let late = leaving.filter {
+            $0.replica != nil && view.turns.nextLook != nil || $0.node.map(view.scaleDowns.isReplaced) == true
+        }
+        for standIn in Set(late.map { Self.moved($0, view.gangs.gang(of: $0)) }) {
             // Renewed in large steps, because each change is stored.
             self.successors[standIn] = self.successors[standIn]?.map {
                 $0.end > view.now + Self.successorMillis

@@ -72,7 +72,7 @@ struct Emptying: Hashable {
             return .waits
         }
         if occupants.isEmpty { return .isDone }
-        return exchange(&self.isDue, with: true) ? .waits : .needs(.requestCycle)
+        return exchange(&self.isDue, with: true) ? .waits : .needsSurvey
     }
 }
 

@@ -16,7 +16,7 @@ struct Moves: Sendable {
     var forGangs: MovesForGangs = MovesForGangs()
     private var nextSweep: Instant = .min
 
-    /// How long a service is left alone, in case its replica did not get the kind of node that it was moved for.
+    /// How long a service is left alone, in case its anchor went to spot after all.
     private static let servicePauseMillis: Int64 = 3_600_000
     /// For how many times `restMillis` pods are left alone after a move that saved nothing.
     private static let futileRests: Int64 = 7
@@ -50,7 +50,7 @@ struct Moves: Sendable {
             let replacement: Replacement = Replacement(
                 end: view.now + Replacement.millis, hasNewNodes: move.unplaced.isEmpty)
             for node in move.nodes { nodes.replace(node, replacement) }
-            pause(view.stayingPods(move.unplaced), forMillis: Self.servicePauseMillis)
+            pause(view.stayingPods(move.unplaced), forMillis: view.configuration.restMillis)
             holds.keep(move.places, forPodsEvictedAt: replacement.end, view)
             return [.requestCycle]
         case .gang:
@@ -67,6 +67,12 @@ struct Moves: Sendable {
 
     /// Whether the move's purpose still holds, and the successors can still start.
     func isWanted(_ reason: EvictionReason, of pods: [PodState], _ holds: Holds, _ view: ClusterView) -> Bool {
+        // The rest of a gang follows the members that have exited during the notice.
+        if reason.vacatedNode != nil, pods.allSatisfy({ $0.group != nil }),
+            Set(pods.compactMap(view.gangs.gang)).allSatisfy(view.hasLostMinimum)
+        {
+            return true
+        }
         let destinations: [NodeName] = pods.compactMap { holds.destination(of: $0, in: view.gangs.gang(of: $0)) }
         // The successors of earlier turns use a service's quota for a moment.
         guard view.obstacle(onNodesOf: pods) == nil, view.quotasAllowSuccessors(of: pods.filter { $0.replica == nil }),
@@ -74,7 +80,7 @@ struct Moves: Sendable {
         else { return false }
         if case .moved(let gang) = reason { return self.forGangs.isMoving(for: gang, view.now) }
         guard let node = reason.vacatedNode else { return !view.launches.market.reclaiming.isEmpty }
-        return view.scaleDowns[node]?.movesPods == true
+        return view.scaleDowns[node]?.movesPods == true || view.interrupted.notices[node] != nil
     }
 
     /// Call it when a pod is evicted for a move.
@@ -99,6 +105,8 @@ struct Moves: Sendable {
     /// Continues the moves that give up a node.
     mutating func step(_ nodes: inout ScaleDowns, _ view: ClusterView) -> [Command] {
         var commands: [Command] = []
+        // In one batch, so that the replicas of a service get their turns together.
+        var evictions: [Eviction] = []
         for node in nodes.steps.keys.sorted().compactMap({ view.nodes[$0] }) {
             var progress: Progress = .waits
             if case .emptying(var emptying)? = nodes[node.name] {
@@ -106,17 +114,18 @@ struct Moves: Sendable {
                 nodes.empty(node.name, emptying)
                 if case .isDone = progress { self.emptying.state.succeeded() }
             } else if case .replaced(var replacement)? = nodes[node.name] {
-                progress = replacement.advance(on: node, view)
+                progress = replacement.advance(on: node, besides: evictions, view)
                 nodes.replace(node.name, replacement)
             }
             switch progress {
             case .waits: break
-            case .needs(let command): commands.append(command)
+            case .needsSurvey: commands.append(.requestCycle)
+            case .evicts(let eviction): evictions.append(eviction)
             case .hasFailed: commands += self.cancel(on: node.name, &nodes, view)
             case .isDone: commands += nodes.delete(node, view)
             }
         }
-        return commands
+        return commands + [.evict(evictions)]
     }
 
     mutating func sweep(_ configuration: ControlLoopConfiguration, _ now: Instant) {
@@ -128,7 +137,8 @@ struct Moves: Sendable {
     /// How the move off one node goes on.
     enum Progress {
         case waits
-        case needs(Command)
+        case needsSurvey
+        case evicts(Eviction)
         case hasFailed
         /// The node's machine can be deleted.
         case isDone

@@ -20,9 +20,16 @@ struct Replacement: Hashable {
         [self.firstTurn, self.end + configuration.leavingMillis, self.tainted.map { $0 + configuration.settleMillis }]
     }
 
-    mutating func advance(on node: NodeState, _ view: ClusterView) -> Moves.Progress {
+    /// - Parameter evictions: Those that the view does not show yet.
+    mutating func advance(on node: NodeState, besides evictions: [Eviction], _ view: ClusterView) -> Moves.Progress {
         self.tainted = node.replacementTaint == nil ? nil : self.tainted ?? view.now
-        guard view.workPods(on: node.name).allSatisfy(view.isLeaving) else { return self.begin(on: node.name, view) }
+        let staying: [PodState] = view.workPods(on: node.name).filter { !view.isLeaving($0) }.map(\.state)
+        if let first = staying.first {
+            guard !self.hasBegun else { return .hasFailed }
+            self.hasBegun = evictions.contains { $0[first.key] != nil }
+            let isDue: Bool = view.now >= self.firstTurn || staying.contains { $0.stopCost.kind != .serves }
+            return isDue && !self.hasBegun ? self.begin(on: node.name, view) : .waits
+        }
         guard view.isInUse(node.name) else {
             return self.tainted.map { view.now >= $0 + view.configuration.settleMillis } == true ? .isDone : .waits
         }
@@ -31,15 +38,16 @@ struct Replacement: Hashable {
     }
 
     private mutating func begin(on name: NodeName, _ view: ClusterView) -> Moves.Progress {
-        guard !self.hasBegun else { return .hasFailed }
         let linked: [NodeName] = view.nodesRestarting(with: name)
         let replaced: [NodeName] = linked.filter(view.scaleDowns.isReplaced)
         let pods: [PodState] = view.podsRestarting(on: replaced).filter { !view.isLeaving($0) }.map(\.state)
-        guard view.now >= self.firstTurn || pods.contains(where: { $0.stopCost.kind != .serves }) else { return .waits }
-        let isReady: Bool = view.launches.all.map(\.claim).contains { claim in
-            claim.replaces.map(linked.contains) == true
-                && view.readyNodes(of: claim)?.count ?? -1 >= min(claim.count, replaced.count)
-        }
+        // After a long outage the places of the successors are no longer kept, and a survey proposes the move again.
+        let isReady: Bool =
+            view.now < self.end + Self.millis / 2
+            && view.launches.all.map(\.claim).contains { claim in
+                claim.replaces.map(linked.contains) == true
+                    && view.readyNodes(of: claim)?.count ?? -1 >= min(claim.count, replaced.count)
+            }
         // A gang that has begun to leave needs no new nodes for that.
         guard isReady || !self.hasNewNodes || Set(pods.compactMap(view.gangs.gang)).contains(where: view.isBelowMinimum)
         else { return .hasFailed }
@@ -47,7 +55,7 @@ struct Replacement: Hashable {
         let eviction: Eviction = pods.reduce(into: [:]) { eviction, pod in
             eviction[pod.key] = .replaced(replaced.first { $0 == pod.node } ?? name)
         }
-        return .needs(.evict([eviction]))
+        return .evicts(eviction)
     }
 }
 

@@ -60,7 +60,13 @@ package struct WorkHistory: Hashable, Sendable {
 
     mutating func noteMove(of pod: PodState, _ view: ClusterView) {
         guard pod.usesDevices, pod.replica == nil || view.configuration.planner.queue.moves == .enabled else { return }
-        self.lastMoves[StandIn.Workload(of: pod, view.gangs)] = view.wallSeconds
+        let workload: StandIn.Workload = StandIn.Workload(of: pod, view.gangs)
+        // The first successors of a move may be older than its last stop.
+        guard
+            self.lastMoves[workload] ?? .min < view.wallSeconds
+                - min(Self.successorSeconds, view.configuration.restMillis / 2000)
+        else { return }
+        self.lastMoves[workload] = view.wallSeconds
     }
 
     mutating func pause(_ workloads: [StandIn.Workload], from purpose: MovePurpose, until end: WallTime) {
@@ -75,7 +81,10 @@ package struct WorkHistory: Hashable, Sendable {
         let isEvicted: Bool = reason != nil || pod.wasEvicted
         let isMoved: Bool = reason.map(view.cause) == .move
         let losesNode: Bool =
-            view.nodes[node]?.isDown != false || view.interrupted.notices[node] != nil || reason?.isInterruption == true
+            view.nodes[node]?.isDown != false || view.interrupted.notices[node] != nil
+            || reason?.isInterruption == true && !isMoved
+        // A pod may exit during its notice.
+        if isMoved { self.noteMove(of: pod.state, view) }
         // The successor does not rest, because it may have to return to spot.
         if losesNode { self.lastMoves[StandIn.Workload(of: pod.state, view.gangs)] = nil }
         let losesRun: Bool = pod.state.stopCost.kind == .repeats && (losesNode || isMoved)

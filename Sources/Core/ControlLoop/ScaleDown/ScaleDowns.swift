@@ -87,7 +87,7 @@ struct ScaleDowns: Sendable {
     mutating func resume(_ node: NodeState, _ configuration: ControlLoopConfiguration, _ now: Instant) {
         if let taint = node.replacementTaint {
             let end = configuration.instant(at: WallTime(seconds: Int64(UInt32(clamping: taint.interruption?.0 ?? 0))))
-            self.replace(node.name, Replacement(end: min(max(end, now), now + Replacement.millis)))
+            self.replace(node.name, Replacement(end: min(max(end, now - Replacement.millis), now + Replacement.millis)))
         } else if node.taints.contains(.emptying) {
             self.empty(node.name, Emptying(isRemembered: true))
         } else {

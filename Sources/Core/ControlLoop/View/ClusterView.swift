@@ -81,6 +81,11 @@ final class ClusterView: PodLocations, Sendable {
             .filter { $0.node.flatMap { self.nodes[$0] } != nil && !$0.isTerminating }
     }
 
+    /// Whether the gang has some `boundMembers`, but too few.
+    func hasLostMinimum(_ gang: PodGroupKey) -> Bool {
+        !GangStatus(self.gangs.groups(of: gang), members: self.boundMembers(of: gang)).incompleteTopGroups.isEmpty
+    }
+
     // MARK: Bought nodes
 
     /// The claim that contains the node's machine; nil if Berth does not own the machine.

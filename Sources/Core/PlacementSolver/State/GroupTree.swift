@@ -28,9 +28,6 @@ public struct GroupTree: Sendable {
     /// Whether any group with subgroups has its own minimum for the total number of pods.
     public var hasPodMinimums: Bool { self.podMinimumCount > 0 }
 
-    /// Whether any group needs exclusive domains.
-    var hasExclusiveGroups: Bool { !self.exclusive.isEmpty }
-
     /// The groups that need exclusive domains, in key order.
     var exclusiveGroups: [Int] { self.inKeyOrder(self.exclusive) }
 

@@ -33,7 +33,8 @@ package enum MovePurpose: String, CaseIterable, Sendable {
     package var respects: [MoveObstacle.Kind] {
         switch self {
         case .emptying, .cheaperNodes: [.protection, .keptNode, .poolBudget, .quota, .rest]
-        case .cheaperNodeAtLimit, .gang, .offSpot: MoveObstacle.Kind.allCases
+        case .cheaperNodeAtLimit, .gang: MoveObstacle.Kind.allCases
+        case .offSpot: [.protection, .keptNode, .poolBudget, .rest, .otherScheduler]
         }
     }
 }
