@@ -62,7 +62,7 @@ package struct AcceleratorVendor: Sendable {
             marks: [
                 Mark("nvidia.com/gpu.present"), Self.pci("10de"), Self.pci("0300_10de"), Self.pci("0302_10de"),
                 Mark("kubernetes.azure.com/accelerator", "nvidia"), Mark("accelerator", "nvidia"),
-            ], namesDevices: { $0 == "gpu" || $0 == "gpu.shared" || $0.hasPrefix("mig-") }),
+            ], namesDevices: { $0 == "gpu" || $0 == "gpu.shared" || $0.hasPrefix("mig-") || Self.namesNVIDIAModel($0) }),
         Self(
             "google.com", "tpu", driver: "tpu.google.com", marks: [Mark("cloud.google.com/gke-tpu-accelerator", nil)],
             productLabel: "cloud.google.com/gke-tpu-accelerator"),
@@ -110,6 +110,12 @@ package struct AcceleratorVendor: Sendable {
     /// The vendor whose usual resource this is.
     package static func of(_ resource: ResourceName) -> AcceleratorVendor? {
         self.all.first { $0.resource == resource }
+    }
+
+    /// Some clusters offer their GPUs under the model's name, such as `a100` or `rtxa6000`. Network cards have the same domain.
+    private static func namesNVIDIAModel(_ name: Substring) -> Bool {
+        let series = name.prefix { !$0.isNumber }
+        return series != name && ["a", "b", "gb", "gh", "h", "l", "p", "rtx", "rtxa", "t", "v"].contains(series)
     }
 
     /// The label of Node Feature Discovery for a PCI vendor.

@@ -26,7 +26,8 @@ asks-for-a-gpu: >-
   (object.spec.containers + (has(object.spec.initContainers) ? object.spec.initContainers : [])).exists(container,
   has(container.resources) && has(container.resources.limits) && container.resources.limits.exists(name,
   (name.matches('(?i)/.*(gpu|mig-|neuron|[nt]pu([^t]|$)|gaudi|xpu|i915|ascend|mlu|dcu|gcu|qaic|directx)')
-  || name.matches('^([gn]pu[.]intel[.]com/|furiosa[.]ai/|rebellions[.]ai/|tenstorrent[.]com/|amd[.]com/[cs]px_)'))
+  || name.matches('^([gn]pu[.]intel[.]com/|furiosa[.]ai/|rebellions[.]ai/|tenstorrent[.]com/|amd[.]com/[cs]px_)')
+  || name.matches('^nvidia[.]com/([abhlptv]|g[bh]|rtxa?)[0-9]'))
   && quantity(container.resources.limits[name]).isGreaterThan(quantity('0'))))
   || (has(object.metadata.labels) && ['training.kubeflow.org/job-role', 'training.kubeflow.org/replica-type',
   'jobset.sigs.k8s.io/replicatedjob-name'].exists(key, key in object.metadata.labels && object.metadata.labels[key] == 'launcher'))
