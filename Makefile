@@ -11,8 +11,10 @@ DEBUG_FLAGS ?= -debug-info-format none -Xswiftc -index-ignore-system-modules
 # The test modules that need neither a foreign module nor a C library.
 CORE_TESTS := PrimitivesTests SchedulingModelTests PlacementSolverTests PlacementVerifierTests SchedulingCycleTests \
 	CapacityPlannerTests ControlLoopTests ServingAdvisorTests PlanReportTests SimulationTests TraceReplayTests
-# The test modules that use `Sample`.
-SAMPLED_TESTS := CapacityRequestsTests SchedulingCycleTests SimulationTests
+# Suites that use `Sample`, in modules that take longer to optimise than these suites take to run.
+SAMPLED_SUITES := AdviseRun|OpenbBaseline|SchedulerExtender|Incremental(Importer|Expansion)|ClusterDump|SpotReplay|NUMA
+# The other test modules that use it.
+SAMPLED_TESTS := CapacityRequestsTests PlacementSolverTests SchedulingCycleTests SimulationTests
 
 help: ## list the targets
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-18s %s\n", $$1, $$2 }'
@@ -38,9 +40,10 @@ test-core: ## the tests of the pure modules, which build no foreign module
 	@$(MAKE) --no-print-directory test ONLY='$(CORE_TESTS)'
 
 # BERTH_CHECKS compares the incremental state with a rebuilt one at each step, as a debug build does.
-test-all-seeds: ## optimised: all seeds of the tests that `make test` samples, and 200 fresh simulations
+test-all-seeds: ## mostly optimised: all cases of the tests that `make test` samples, and 200 fresh simulations
 	BERTH_ALL_SEEDS=1 BERTH_FRESH_SEED=$(SEED) BERTH_TARGETS='$(SAMPLED_TESTS)' \
 		$(SWIFT) test -c release -debug-info-format none -Xswiftc -DBERTH_CHECKS --scratch-path .build-seeds
+	BERTH_ALL_SEEDS=1 $(SWIFT) test $(DEBUG_FLAGS) --filter '\.($(SAMPLED_SUITES))Tests/'
 
 fuzz: setup ## feed random bytes to everything that reads outside input
 	Scripts/fuzz.sh

@@ -36,13 +36,13 @@ struct AdviseRunTests {
     @Test("an answer with an absurd number of tokens is left out")
     func absurdTokens() async throws {
         let rows = (0..<200).map { "\(1_700_000_000 + $0),\($0 == 7 ? "1e30" : "10")\n" }
-        let response = try await self.respond("time,output_length\n" + rows.joined())
+        let response = try await self.respond("time,output_length\n" + rows.joined(), workload: Self.small)
         #expect((response.standardOutput + response.standardError).contains("at most ten million"))
     }
 
     @Test("the advice is the same on one core and on all, and progress is reported")
     func cores() {
-        let traffic = Traffic(startSeconds: 0, requests: (0..<600).map { Double($0 % 7) })
+        let traffic = Traffic(startSeconds: 0, requests: (0..<(Sample.isEverything ? 600 : 120)).map { Double($0 % 7) })
         let settings = BerthConfiguration.read(DefaultPools.text(machine: nil, gpuCount: 0), file: "pools")
             .configuration
         let pools = NodePoolBuilder(configuration: settings, topology: Topology()).pools().pools
@@ -65,7 +65,7 @@ struct AdviseRunTests {
         #expect(prices == [.onDemand: 1_006_000, .spot: 412_460])
     }
 
-    @Test("the answers use the latency target of a language model, and say when half of it is missed")
+    @Test("the answers use the latency target of a language model, and say when half of it is missed", .allSeedsOnly)
     func languageModel() async throws {
         let rows = (0..<300).map { "\(1_700_000_000 + $0 * 2),\($0 % 10 == 0 ? 2000 : 300)\n" }
         let text = try await self.respond("timestamp,GeneratedTokens\n" + rows.joined(), output: .wide).standardOutput
@@ -95,6 +95,7 @@ struct AdviseRunTests {
 
     /// Values that need not be assumed, because each assumption is simulated twice more.
     private static let given = "secondsPerRequest: 0.1, cpu: 1, memory: 1Gi, startSeconds: 5, minReplicas: 1"
+    private static let small = "{\(Self.given), concurrency: 8, latencySeconds: 99}"
 
     @Test("a few long answers do not make the assumed target impossible, and a given one that is impossible is named")
     func longAnswers() async throws {
@@ -128,7 +129,8 @@ struct AdviseRunTests {
 
     @Test("the simulated berth.yaml has no findings and gives the same answer")
     func configuration() async throws {
-        for workload in ["{secondsPerRequest: 0.2, latencySeconds: 5}", "{gpuMemory: 12Gi, machine: g5.xlarge}"] {
+        let workloads = ["{secondsPerRequest: 0.2, latencySeconds: 5}", "{gpuMemory: 12Gi, machine: g5.xlarge}"]
+        for workload in Sample.first(1, of: workloads) {
             let first = try await self.respond(Self.traffic, workload: workload)
             #expect(first.status == .success && first.standardError.isEmpty)
             let answer = try #require(
@@ -158,7 +160,7 @@ struct AdviseRunTests {
 
     @Test("skipped rows are named, and the exit status reports them")
     func badRows() async throws {
-        let response = try await self.respond(Self.traffic + "soon,3\n")
+        let response = try await self.respond(Self.traffic + "soon,3\n", workload: Self.small)
         #expect(response.status == .incompleteInput)
         #expect(response.standardError.contains("traffic.csv:42: found soon, expected a time stamp"))
     }
@@ -201,7 +203,7 @@ struct AdviseRunTests {
 
     @Test("the wide table answers the seven questions")
     func table() async throws {
-        let text = try await self.respond(Self.traffic, output: .wide).standardOutput
+        let text = try await self.respond(Self.traffic, workload: Self.small, output: .wide).standardOutput
         for question in [
             "GPU:", "Latency and cold starts:", "Variation", "Custom drivers:", "People", "Several", "Tenancy:",
         ] {
@@ -218,7 +220,8 @@ struct AdviseRunTests {
             pools:
             - {name: mine, instanceTypes: [g5.xlarge], zones: [us-east-1a], capacityTypes: [on-demand], minNodes: 3}
             """
-        let response = try await self.respond(Self.traffic, workload: "{gpuMemory: 4Gi}", configuration: pools)
+        let response = try await self.respond(
+            Self.traffic, workload: "{\(Self.given), gpuMemory: 4Gi}", configuration: pools)
         #expect(response.standardOutput.contains("minNodes: 3"))
     }
 }

@@ -15,7 +15,7 @@ struct AdviseWatchTests {
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(at: folder) }
         let traffic = folder.appendingPathComponent("traffic.csv").path
-        let text = "time,requests\n" + (0..<6).map { "\(1_700_000_000 + $0 * 3600),60\n" }.joined()
+        let text = "time,requests\n" + (0..<6).map { "\(1_700_000_000 + $0 * 600),60\n" }.joined()
         try Data(text.utf8).write(to: URL(filePath: traffic))
         let workload = folder.appendingPathComponent("workload.yaml").path
         try Data("gpuMemory: 16Gi".utf8).write(to: URL(filePath: workload))

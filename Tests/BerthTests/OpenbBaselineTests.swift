@@ -57,7 +57,9 @@ struct OpenbBaselineTests {
         return try #require(figures.unallocatedPercent(atArrived: 100))
     }
 
-    @Test("best fit reproduces the published figure to 0.01 points", .longCalculation, arguments: published)
+    @Test(
+        "best fit reproduces the published figure to 0.01 points", .longCalculation, .allSeedsOnly, arguments: published
+    )
     func bestFit(_ published: Published) throws {
         let trace = try self.trace(published.trace)
         let sequence = try self.sequence(trace, published)
@@ -66,7 +68,7 @@ struct OpenbBaselineTests {
     }
 
     @Test(
-        "fragmentation gradient descent reproduces the published figure to 0.3 points", .longCalculation,
+        "fragmentation gradient descent reproduces the published figure to 0.3 points", .longCalculation, .allSeedsOnly,
         arguments: published)
     func fragmentationGradient(_ published: Published) throws {
         let trace = try self.trace(published.trace)

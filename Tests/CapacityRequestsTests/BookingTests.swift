@@ -293,7 +293,7 @@ struct BookingTests {
 
     @Test(
         "with restarts, lost writes and repeated names, every node has one holder",
-        arguments: Sample.first(12, of: UInt64(0)..<40))
+        arguments: Sample.first(3, of: UInt64(0)..<40))
     func chaos(seed: UInt64) {
         var random = SeededGenerator(seed: seed)
         var world = BookingWorld(racks: ["r1", "r1", "r2", "r2"])

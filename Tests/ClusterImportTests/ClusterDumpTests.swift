@@ -136,7 +136,7 @@ struct ClusterDumpTests {
         #expect(cluster.pending.count == 45)
     }
 
-    @Test("mixed-1000: pending, running and unrelated pods are distinguished", .longCalculation)
+    @Test("mixed-1000: pending, running and unrelated pods are distinguished", .longCalculation, .allSeedsOnly)
     func mixed() throws {
         let objects = try #require(try Self.mixedObjects(), "gzip is needed to read the dump")
         let cluster = ClusterImporter().importCluster(objects)

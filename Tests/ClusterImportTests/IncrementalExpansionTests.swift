@@ -47,7 +47,7 @@ struct IncrementalExpansionTests {
         }
     }
 
-    @Test("after any changes the pods equal those of a fresh import", arguments: Array(1...8) as [UInt64])
+    @Test("after any changes the pods equal those of a fresh import", arguments: Sample.first(2, of: UInt64(1)...8))
     func equalsFreshImport(seed: UInt64) throws {
         var generator = SeededGenerator(seed: seed)
         var all: [String: ManifestObject] = [:]

@@ -10,7 +10,7 @@ struct IncrementalImporterTests {
     @Test(
         "after any changes the result equals a fresh import, and the reported changes add up to it",
         .longCalculation,
-        arguments: Array(1...12) as [UInt64])
+        arguments: Sample.first(2, of: UInt64(1)...12))
     func equalsFirstLook(seed: UInt64) {
         var world = ChangingWorld(seed: seed)
         let importer = IncrementalImporter()

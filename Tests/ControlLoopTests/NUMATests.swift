@@ -41,7 +41,7 @@ struct NUMATests {
 
     @Test(
         "no pod is refused, in whatever order pods start and however late the report comes",
-        arguments: [NUMALayout.Policy.singleNUMANode, .restricted], UInt64(1)...6)
+        arguments: [NUMALayout.Policy.singleNUMANode, .restricted], Sample.first(1, of: UInt64(1)...6))
     func neverRefused(policy: NUMALayout.Policy, seed: UInt64) {
         var generator = SeededGenerator(seed: seed)
         var kubelet = Kubelet(policy: policy)

@@ -150,14 +150,16 @@ final class Cluster: Sendable {
     }
 }
 
-/// Waits for a condition. One attempt counts as at most 50 ms, so the wait is longer if other tests keep the threads busy.
+/// Waits for a condition. One attempt counts as at most 40 ms, so the wait is longer if other tests keep the threads busy.
 func eventually(_ what: String, within limit: Duration = .seconds(120), _ isSo: () async throws -> Bool) async throws {
     var waited = Duration.zero
     while waited < limit {
         let start = ContinuousClock.now
         if try await isSo() { return }
-        try await Task.sleep(for: .milliseconds(10))
-        waited += min(.now - start, .milliseconds(50))
+        // An attempt costs requests, so a long wait makes fewer.
+        let pause = min(.milliseconds(10) + waited / 40, .milliseconds(250))
+        try await Task.sleep(for: pause)
+        waited += min(.now - start, pause + .milliseconds(40))
     }
     Issue.record("did not happen: \(what)")
     // End the test here: its later steps depend on this condition and would time out as well.

@@ -25,7 +25,7 @@ struct FixedSlotsTests {
 
     @Test("decides like a sorted one after any sequence of changes")
     func decidesTheSame() {
-        for seed in UInt64(1)...100 {
+        for seed in Sample.first(20, of: UInt64(1)...100) {
             var world = ChangingWorld(seed: seed)
             var state = SolverState(world.snapshot.withFixedSlots)
             for step in 0..<12 {

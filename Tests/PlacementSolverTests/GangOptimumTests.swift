@@ -42,7 +42,7 @@ struct GangOptimumTests {
         "use the narrowest possible level, and within it the fewest hops between domains, summed over the levels",
         .longCalculation)
     func seededWorlds() throws {
-        for seed in UInt64(1)...24 {
+        for seed in Sample.first(4, of: UInt64(1)...24) {
             var generator = SeededGenerator(seed: seed)
             let free = Self.freeGPUs(seed: seed, load: generator.int(in: 20...95))
             let (members, gpus) = (generator.pick([8, 24, 48, 96, 160, 256, 512]), generator.pick([1, 2, 4, 8, 8]))

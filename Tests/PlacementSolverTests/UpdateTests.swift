@@ -27,7 +27,8 @@ struct UpdateTests {
         .longCalculation)
     func equalsCompiled() {
         var inPlace = 0
-        for seed in UInt64(1)...100 {
+        let seeds = Sample.first(25, of: UInt64(1)...100)
+        for seed in seeds {
             var world = ChangingWorld(seed: seed)
             var state = SolverState(world.snapshot)
             for step in 0..<12 {
@@ -40,7 +41,7 @@ struct UpdateTests {
                 for pod in state.snapshot.pods.indices { _ = state.shapeIdentity(of: pod) }
             }
         }
-        #expect(inPlace > 400, "only \(inPlace) of 1200 updates were made in place")
+        #expect(inPlace > 4 * seeds.count, "only \(inPlace) of \(12 * seeds.count) updates were made in place")
     }
 
     @Test("does not change older copies", arguments: 1...40 as ClosedRange<UInt64>)

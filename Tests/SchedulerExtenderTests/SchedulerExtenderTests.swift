@@ -289,7 +289,7 @@ struct SchedulerExtenderTests {
         }
     }
 
-    @Test("a hundred thousand questions in any order change no answer", .longCalculation)
+    @Test("thousands of questions in any order change no answer", .longCalculation)
     func pure() throws {
         let key = PodGroupKey(namespace: "ml", name: "g")
         let gang: [PodState] = (0..<2).map { (rank: Int) in .gpu("g-\(rank)", count: 3, group: "g", rank: rank) }
@@ -301,7 +301,7 @@ struct SchedulerExtenderTests {
         let expected = try questions.map { (try extender.filter($0), try extender.prioritize($0)) }
         var generator = SeededGenerator(seed: 1)
         var differences = 0
-        for _ in 0..<100_000 {
+        for _ in Sample.first(2000, of: 0..<100_000) {
             let index = generator.int(in: 0...questions.count - 1)
             let answer =
                 generator.int(in: 0...1) == 0

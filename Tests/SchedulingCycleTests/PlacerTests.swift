@@ -161,7 +161,9 @@ struct PlacerTests {
     }
 
     /// Each step turns the cluster into a mix of its present objects and those of another random cluster.
-    @Test("after random changes nothing that fits stays pending", .longCalculation, arguments: 0..<UInt64(4))
+    @Test(
+        "after random changes nothing that fits stays pending", .longCalculation,
+        arguments: Sample.first(1, of: 0..<UInt64(4)))
     func nothingIsForgotten(part: UInt64) throws {
         for seed in part * 60..<(part + 1) * 60 {
             var generator = SeededGenerator(seed: seed)

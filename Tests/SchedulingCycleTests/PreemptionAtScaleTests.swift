@@ -19,7 +19,7 @@ struct PreemptionAtScaleTests {
 
     private static func victims(_ plan: Plan) -> [String] { plan.preemptions.flatMap(\.victims).map(\.name) }
 
-    @Test("a gang evicts only the pods that are in its way", arguments: [8, 5])
+    @Test("a gang evicts only the pods that are in its way", arguments: Sample.first(1, of: [8, 5]))
     func gangSparesOthers(gpus: Int) throws {
         let (nodes, pods) = Self.full(70)
         let plan = try PreemptionTests.plan(nodes, pods + Self.gang(30, gpus: gpus), gangs: ["g": 30])
@@ -42,7 +42,7 @@ struct PreemptionAtScaleTests {
         #expect(Self.victims(try PreemptionTests.plan(nodes, pods + Self.gang(2), gangs: ["g": 2])).count == 16)
     }
 
-    @Test("a pod finds its victim behind many nodes on which evictions do not help", arguments: [1, 8])
+    @Test("a pod finds its victim behind many nodes on which evictions do not help", .allSeedsOnly, arguments: [1, 8])
     func uselessNodes(size: Int) throws {
         let nodes = (0..<700).map { NodeState.gpu("n\($0)", count: size) }
         var pods = (0..<700).map { PodState.gpu("low-\($0)", count: 1, on: "n\($0)") }
@@ -60,7 +60,7 @@ struct PreemptionAtScaleTests {
         #expect(Self.victims(try Planner(configuration: configuration).strictPlan(snapshot)).count == 1)
     }
 
-    @Test("a gang that needs two nodes evicts no gang of a hundred")
+    @Test("a gang that needs two nodes evicts no gang of a hundred", .allSeedsOnly)
     func largeVictim() throws {
         var (nodes, pods) = Self.full(70)
         nodes += (0..<100).map { .gpu("x\($0)", count: 8) }
@@ -78,7 +78,7 @@ struct PreemptionAtScaleTests {
         #expect(Self.victims(plan).count == 2)
     }
 
-    @Test("a gang evicts all pods that repel it from other nodes, and no others")
+    @Test("a gang evicts all pods that repel it from other nodes, and no others", .allSeedsOnly)
     func remoteVictims() throws {
         let nodes = (0..<150).map { NodeState.gpu("n\($0)", count: 8, labels: ["zone": "a"]) }
         var (pods, gang) = (Array(Self.full(150).pods.prefix(300)), Self.gang(2, gpus: 1))

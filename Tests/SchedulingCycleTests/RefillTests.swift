@@ -52,7 +52,7 @@ struct RefillTests {
 
     @Test(
         "leaves nothing pending that would still fit, names every pod once, and is repeatable", .longCalculation,
-        arguments: 1...3)
+        arguments: Sample.first(1, of: UInt64(1)...3))
     func complete(seed: UInt64) throws {
         let snapshot = Self.world(seed: seed)
         let plan = try Self.plan(snapshot, refillLimit: 24)

@@ -180,7 +180,7 @@ struct ReservationTests {
 
     @Test(
         "the verifier accepts the plans of random clusters with waits and run times", .longCalculation,
-        arguments: 0..<UInt64(4))
+        arguments: Sample.first(1, of: 0..<UInt64(4)))
     func randomClusters(part: UInt64) throws {
         var reservationCount = 0
         for seed in part * 150..<(part + 1) * 150 {

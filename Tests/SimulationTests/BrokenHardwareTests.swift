@@ -11,7 +11,7 @@ struct BrokenHardwareTests {
         return ChaosRun.run(seed: seed, options: options)
     }
 
-    @Test("every rule holds", arguments: Sample.first(2, of: UInt64(1)...30))
+    @Test("every rule holds", arguments: Sample.first(1, of: UInt64(1)...30))
     func holds(seed: UInt64) { #expect(Self.run(seed).finding == nil) }
 
     @Test("the worlds have every kind of fault, repairs and spares", .allSeedsOnly)

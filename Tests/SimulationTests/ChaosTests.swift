@@ -18,7 +18,7 @@ struct ChaosTests {
         ProcessInfo.processInfo.environment["BERTH_FRESH_SEED"].flatMap { UInt64($0) }.map { Array($0..<$0 + 200) }
         ?? []
 
-    @Test("every rule holds under faults", arguments: Sample.first(3, of: UInt64(1)...4) + freshSeeds)
+    @Test("every rule holds under faults", arguments: Sample.first(2, of: UInt64(1)...4) + freshSeeds)
     func holds(seed: UInt64) {
         let outcome = ChaosRun.run(seed: seed)
         #expect(outcome.finding == nil, "berth simulate chaos --seeds 1 --from \(seed) --trace")

@@ -11,7 +11,7 @@ struct FailingKubeletTests {
         return ChaosRun.run(seed: seed, options: options)
     }
 
-    @Test("every rule holds", arguments: Sample.first(2, of: UInt64(1)...100))
+    @Test("every rule holds", arguments: Sample.first(1, of: UInt64(1)...100))
     func holds(seed: UInt64) { #expect(Self.run(seed).finding == nil) }
 
     @Test("the worlds have refusals, idle holders and start timeouts", .allSeedsOnly)

@@ -10,7 +10,7 @@ struct KueueWorldTests {
         return options
     }
 
-    @Test("every rule holds", arguments: Sample.first(2, of: UInt64(1)...30))
+    @Test("every rule holds", arguments: Sample.first(1, of: UInt64(1)...30))
     func holds(seed: UInt64) { #expect(ChaosRun.run(seed: seed, options: Self.options).finding == nil) }
 
     @Test(

@@ -4,7 +4,7 @@ import Testing
 
 @Suite("Simulated worlds with streams of work and reservations", .longCalculation)
 struct QueueWorldTests {
-    @Test("every rule holds", arguments: Sample.first(3, of: UInt64(1)...30))
+    @Test("every rule holds", arguments: Sample.first(1, of: UInt64(1)...30))
     func holds(seed: UInt64) {
         var options = ChaosOptions.plain
         options.hasStreams = true
@@ -13,7 +13,7 @@ struct QueueWorldTests {
 
     @Test(
         "every rule holds beside broken hardware, buying, moves, Kueue and late pods",
-        arguments: Sample.first(3, of: UInt64(1)...100))
+        arguments: Sample.first(1, of: UInt64(1)...100))
     func together(seed: UInt64) {
         var options = ChaosOptions.plain
         options.hasEverything = true

@@ -6,7 +6,7 @@ import Testing
 
 @Suite("Simulation with guarantees", .longCalculation)
 struct TeamWorldTests {
-    @Test("every rule holds", arguments: Sample.first(2, of: UInt64(1)...60))
+    @Test("every rule holds", arguments: Sample.first(1, of: UInt64(1)...60))
     func holds(seed: UInt64) {
         var options = ChaosOptions()
         options.hasTeams = true

@@ -75,7 +75,9 @@ struct SpotReplayTests {
         #expect(figures.onDemandMicroUSD > 0)
     }
 
-    @Test("on random markets the controller is never late, and costs less than on demand", arguments: [(3, 1), (2, 4)])
+    @Test(
+        "on random markets the controller is never late, and costs less than on demand",
+        arguments: Sample.first(1, of: [(3, 1), (2, 4)]))
     func randomMarkets(zones: Int, largest: Int) throws {
         let market = self.drawn(zones, largest, seed: 1)
         let jobs = SpotJob.drawn(for: market, seed: 1)
