@@ -192,4 +192,29 @@ struct ServiceTurnTests {
         #expect(Self.evicted(in: &world, after: 9).isEmpty)
         #expect(Self.evicted(in: &world, after: 3) == ["b"])
     }
+
+    @Test("replicas leave an expiring node in turns, once its replacement is ready")
+    func expiry() {
+        var claim = LaunchClaim(
+            token: "old", pool: "gpus", offering: CapacityWorld.spot, count: 1, sinceMillis: 999_990_000,
+            phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
+        claim.endMillis = 1_003_600_000
+        var pool = CapacityWorld.pool()
+        pool.launchesFailLate = true
+        var world = CapacityWorld(
+            nodes: [CapacityWorld.node("m1")], pods: ["a", "b"].map { Self.replica($0, on: "m1") }, pool: pool,
+            claims: [claim], machines: [.init(id: MachineID("m1"), offering: claim.offering, token: "old")])
+        world.pass(3_000_000)
+        world.write()
+        world.launch(.launched([MachineID("m2")]))
+        world.write()
+        #expect(Self.evicted(in: &world, after: 1).isEmpty)
+        world.join("m2")
+        world.write()
+        #expect(Self.evicted(in: &world, after: 2) == ["a"])
+        world.apply(.podChanged(Self.replica("a2", on: "m2", isReady: false)))
+        #expect(Self.evicted(in: &world, after: 2).isEmpty)
+        world.apply(.podChanged(Self.replica("a2", on: "m2")))
+        #expect(Self.evicted(in: &world, after: 2) == ["b"])
+    }
 }

@@ -10,6 +10,8 @@ struct Interruptions: Sendable {
     private var ends = PublishedEnds()
     /// Whether a node has published an end that is still to be announced.
     var hasPublishedEnds: Bool { self.ends.nextNotice != .max }
+    /// When `ExpiryTurns` next needs a survey.
+    private var nextTurnLook: Instant = .min
     /// The commands of the call in progress.
     private var commands: [Command] = []
 
@@ -62,6 +64,10 @@ struct Interruptions: Sendable {
             self.takeNotice(name, atMillis: end, from: Self.cloud, view)
         }
         self.stepAnnouncements(view)
+        if view.now >= self.nextTurnLook, !view.replicasBeforeExpiry.isEmpty {
+            self.nextTurnLook = view.now + ExpiryTurns.lookMillis
+            self.commands.append(.requestCycle)
+        }
         var (evicted, evictions) = (Set<PodKey>(), [Eviction]())
         for (name, notice) in self.nodes.notices.sorted(by: { $0.key < $1.key }) {
             self.endIfUnused(name, notice, view)
@@ -86,7 +92,7 @@ struct Interruptions: Sendable {
             [announcement.atMillis - view.noticeLeadMillis, announcement.atMillis + Self.liftMillis]
         }
         let ends = self.hasPublishedEnds ? [self.ends.nextNotice] : []
-        return (notices + announcements + ends).earliest(after: view.now)
+        return (notices + announcements + ends + [self.nextTurnLook]).earliest(after: view.now)
     }
 
     /// Proposes to evict the node's pods. Of a gang that moves as a whole, the members on other nodes go, too.

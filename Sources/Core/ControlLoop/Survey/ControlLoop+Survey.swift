@@ -143,7 +143,8 @@ private struct Draft {
         self.add(spared)
         for case .buy(let purchase, _) in kept + spared { purchases = (purchases ?? PurchasePlan()).adding([purchase]) }
 
-        // 5. Move anchors off spot, and other pods off under-used nodes and to cheaper ones.
+        // 5. Move replicas off expiring nodes, anchors off spot, and other pods off under-used nodes and to cheaper ones.
+        self.add(ExpiryTurns.survey(outlook, self.view))
         self.add(AnchorMoves.survey(anchors, outlook, self.view))
         let reserved = outlook.nodesForRunningPods(self.view).union(promised)
         let isBuying = purchases?.purchases.isEmpty == false

@@ -37,6 +37,15 @@ struct Outlook {
         Set(self.plan.assignments.filter { view.pods[$0.pod].flatMap(view.place) != nil }.map(\.node))
     }
 
+    /// The planned places on nodes that have joined, and take pods.
+    func placesOnReadyNodes(_ view: ClusterView) -> [PodKey: Assignment] {
+        let closed = view.closedNodes()
+        let ready = self.plan.assignments.filter {
+            view.nodes[$0.node] != nil && self.future.starting[$0.node] == nil && !closed.contains($0.node)
+        }
+        return Dictionary(ready.map { ($0.pod, $0) }) { $1 }
+    }
+
     /// Which pods wait for which new nodes, with these purchases.
     func decision(_ purchases: PurchasePlan?, _ view: ClusterView) -> CapacityDecision {
         var decision = CapacityDecision(purchases: purchases)

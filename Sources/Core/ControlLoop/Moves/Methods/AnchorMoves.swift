@@ -26,11 +26,7 @@ enum AnchorMoves {
 
     /// Proposes the moves whose nodes are ready.
     static func survey(_ replicas: [[PodState]], _ outlook: Outlook, _ view: ClusterView) -> [Proposal] {
-        guard !replicas.isEmpty, case let closed = view.closedNodes() else { return [] }
-        let ready = outlook.plan.assignments.filter {
-            view.nodes[$0.node] != nil && outlook.future.starting[$0.node] == nil && !closed.contains($0.node)
-        }
-        let placeByPod = Dictionary(ready.map { ($0.pod, $0) }) { $1 }
+        guard !replicas.isEmpty, case let placeByPod = outlook.placesOnReadyNodes(view) else { return [] }
         return replicas.compactMap { pods in
             let places = pods.compactMap { placeByPod[$0.key] }
             return places.count == pods.count ? .move(Move(purpose: .offSpot, places: places)) : nil
