@@ -296,4 +296,12 @@ struct NeighbourTests {
         world.pass(1)
         #expect(world.briefs == ["taint m1 berth.dev/giving-back"])
     }
+
+    @Test("an empty node waits only for the short delay of its NodePool", arguments: [false, true])
+    func shortDelay(isNodePool: Bool) {
+        let pool = Self.pool { ($0.launchesFailLate, $0.consolidateAfterSeconds) = (isNodePool, 10) }
+        var world = CapacityWorld.bought(1, pods: [], pool: pool)
+        for _ in 0..<4 { world.pass(5000) }
+        #expect(world.briefs.contains { $0.contains("taint m1") } == isNodePool)
+    }
 }

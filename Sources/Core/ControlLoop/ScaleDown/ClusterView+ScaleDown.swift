@@ -43,9 +43,16 @@ extension ClusterView {
 
     /// How long the bought node must have been empty before it is scaled down.
     ///
-    /// An on-demand node does not wait for new work if that work could get a spot node.
+    /// An on-demand node does not wait for new work if that work could get a spot node. The delay of a Karpenter
+    /// NodePool also applies if it is shorter than Berth's default.
     func idleMillis(of name: NodeName) -> Int64 {
-        max(self.hasSpotTwin(name) ? 0 : self.configuration.idleMillis, self.poolDelayMillis(of: name))
+        let delay = self.poolDelayMillis(of: name)
+        if delay > 0, let pool = self.pool(of: name), pool.launchesFailLate, pool.isBesideAutoscaler,
+            self.configuration.idleMillis <= ControlLoopConfiguration().idleMillis
+        {
+            return delay
+        }
+        return max(self.hasSpotTwin(name) ? 0 : self.configuration.idleMillis, delay)
     }
 
     /// Whether the node is on demand, and its pool could now buy the same type as a spot machine at a lower cost.
@@ -69,8 +76,11 @@ extension ClusterView {
     }
 
     func poolDelayMillis(of name: NodeName) -> Int64 {
-        let pool = self.nodes[name].flatMap(self.claim).flatMap { self.templates.pool(named: $0.pool) }
-        return (pool?.consolidateAfterSeconds ?? 0).multipliedSaturated(by: 1000)
+        (self.pool(of: name)?.consolidateAfterSeconds ?? 0).multipliedSaturated(by: 1000)
+    }
+
+    private func pool(of name: NodeName) -> NodePool? {
+        self.nodes[name].flatMap(self.claim).flatMap { self.templates.pool(named: $0.pool) }
     }
 
     func owned(_ node: NodeState, by claim: LaunchClaim) -> ConsolidationPlanner.OwnedNode {
