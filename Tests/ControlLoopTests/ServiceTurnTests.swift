@@ -8,9 +8,9 @@ struct ServiceTurnTests {
     private typealias Moves = ConsolidationTests
 
     private static func replica(
-        _ name: String, on node: String, isReady: Bool = true, isSafe: Bool = false
+        _ name: String, on node: String, gpus: Int = 1, isReady: Bool = true, isSafe: Bool = false
     ) -> ObservedPod {
-        var pod = Moves.pod(name, 1, on: node, version: isReady ? 2 : 1) {
+        var pod = Moves.pod(name, gpus, on: node, version: isReady ? 2 : 1) {
             ($0.labels, $0.controllerName, $0.stopCost) = (["app": "chat"], "chat", StopCost(.replica))
             $0.runTime.isService = true
         }
@@ -216,5 +216,19 @@ struct ServiceTurnTests {
         #expect(Self.evicted(in: &world, after: 2).isEmpty)
         world.apply(.podChanged(Self.replica("a2", on: "m2")))
         #expect(Self.evicted(in: &world, after: 2) == ["b"])
+    }
+
+    @Test("no spot GPUs are bought for replicas that fit on a node without GPUs", arguments: [false, true])
+    func withoutGPUs(hasPlainNode: Bool) {
+        let claim = LaunchClaim(
+            token: "t-old", pool: "gpus", offering: CapacityWorld.onDemand, count: 1, sinceMillis: 999_990_000,
+            phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
+        var plain = NodeState.gpu("cpu", count: 0)
+        plain.devicePools = []
+        let world = CapacityWorld(
+            nodes: [CapacityWorld.node("m1")] + (hasPlainNode ? [plain] : []),
+            pods: ["a", "b"].map { Self.replica($0, on: "m1", gpus: 0) }, claims: [claim],
+            machines: [.init(id: MachineID("m1"), offering: claim.offering, token: claim.token)])
+        #expect(world.briefs.contains { $0.contains("launching") } != hasPlainNode)
     }
 }

@@ -131,7 +131,8 @@ struct Replacements: Sendable {
                 break
             }
             trialCount += 1
-            guard let offer = try planner.firstThatFits(offers, workload, in: trials.settled(), pools: pools),
+            guard try !trials.fitsWithoutAccelerators(workload),
+                let offer = try planner.firstThatFits(offers, workload, in: trials.settled(), pools: pools),
                 let pool = pools.firstIndex(where: { $0.name == offer.offering.pool })
             else {
                 self.pauseEnds[first] = view.now + Self.pauseMillis
@@ -167,7 +168,9 @@ struct Replacements: Sendable {
             if case .rest(let end) = obstacle { self.look(at: view.configuration.instant(at: WallTime(seconds: end))) }
             return nil
         }
-        guard try trials.planner.firstThatFits(offers, workload, in: trials.settled(), pools: pools) != nil else {
+        guard try !trials.fitsWithoutAccelerators(workload),
+            try trials.planner.firstThatFits(offers, workload, in: trials.settled(), pools: pools) != nil
+        else {
             self.pauseEnds[workload.nodes[0]] = view.now + Self.pauseMillis
             return nil
         }
@@ -191,6 +194,15 @@ struct Replacements: Sendable {
             guard !self.anchors.isDisjoint(with: workload.pods.map(\.key)) else { return nil }
             return Set(self.view.stayingPods(self.anchors).compactMap(\.node)).subtracting(
                 workload.pods.compactMap(\.node))
+        }
+
+        /// Whether the work could leave its accelerators for nodes without any. Its node is then emptied, not replaced.
+        mutating func fitsWithoutAccelerators(_ workload: ReplacementPlanner.Workload) throws(RefusedPlan) -> Bool {
+            guard !workload.pods.contains(where: \.justifiesAccelerators) else { return false }
+            let snapshot = self.settled()
+            let plain = snapshot.nodes.filter { $0.devicePools.isEmpty && $0.claimableDevices == nil }
+            guard !plain.contains(where: { workload.nodes.contains($0.name) }) else { return false }
+            return try self.planner.places(of: workload, onto: plain, in: snapshot) != nil
         }
 
         var planner: ReplacementPlanner {
