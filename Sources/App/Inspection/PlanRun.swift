@@ -250,6 +250,7 @@ package struct PlanRun: Sendable {
                 FoundPool.closureDoubt(found, full),
                 FoundPool.doubt(omitting: omissions, published.plan, published.purchases),
                 FoundPool.doubt(excludedBy: found, published.purchases),
+                FoundPool.doubt(offeredBy: found, published.purchases, published.snapshot),
                 found.isEmpty ? InputDoubt.noSpendLimit(settings, buyingFrom: bought) : nil,
             ].compactMap(\.self)
             let ofPrices = Self.doubts(ofPricesIn: published.purchases ?? PurchasePlan(), pools, settings)

@@ -26,6 +26,8 @@ struct ReasonText: Sendable {
     /// The usable devices of the largest domain. Only for the axes that keep a gang waiting.
     let mostDevicesByAxis: [TopologyAxis: Int]
     let hasMixedSlotSizes: Bool
+    /// A suffix that names the first node whose MIG configuration has not succeeded.
+    private let unfinishedMIG: String?
     /// For each driver that publishes accelerators, the first node that has one.
     private(set) var nodeByDriver: [String: NodeName] = [:]
     /// The models of the accelerators that drivers publish.
@@ -45,6 +47,9 @@ struct ReasonText: Sendable {
     /// - Parameter pending: The pods for which messages will be needed.
     init(snapshot: ClusterSnapshot, pending: [PendingPod] = [], reservations: [Reservation] = []) {
         self.snapshot = snapshot
+        self.unfinishedMIG = snapshot.nodes.first { $0.labels[Self.migStateLabel] ?? "success" != "success" }.map {
+            "; node \($0.name) has \(Self.migStateLabel)=\($0.labels[Self.migStateLabel] ?? "")"
+        }
         self.ledger = EvictionLedger(budgets: snapshot.budgets)
         self.spares = reservations.filter { $0.cause == .spare }
         let looksAtOthers = snapshot.pods.contains { $0.looksAtOtherPods || $0.keepsOthersAway }
@@ -253,12 +258,14 @@ struct ReasonText: Sendable {
         guard resource.isAccelerator || resource.rawValue.contains("/") else { return "" }
         let vendor = resource.rawValue.prefix { $0 != "/" } + "/"
         let offered = self.largestAllocatable.keys.filter { $0.isAccelerator || $0.rawValue.hasPrefix(vendor) }.sorted()
-        guard !offered.isEmpty else { return "" }
+        let cause = resource.rawValue.hasPrefix("nvidia.com/mig-") ? self.unfinishedMIG ?? "" : ""
+        guard !offered.isEmpty else { return cause }
         return "; nodes offer " + offered.prefix(Self.namedResources).map(\.rawValue).joined(separator: ", ")
-            + (offered.count > Self.namedResources ? ", …" : "")
+            + (offered.count > Self.namedResources ? ", …" : "") + cause
     }
 
     private static let namedResources = 4
+    private static let migStateLabel = "nvidia.com/mig.config.state"
 
     private static func sentence(for shortfall: Evidence.Shortfall) -> String {
         func text(_ amount: Int64) -> String { AmountText.amount(amount, of: shortfall.resource) }

@@ -122,6 +122,27 @@ public struct FoundPool: Hashable, Sendable {
         return InputDoubt(.foundPools, texts.sorted().joined(separator: "; "))
     }
 
+    /// Names the accelerators of the pools; nil unless a pod that gets no node requests one that no pool or node has.
+    package static func doubt(
+        offeredBy pools: [FoundPool], _ purchases: PurchasePlan?, _ snapshot: ClusterSnapshot
+    ) -> InputDoubt? {
+        let offered = Set(
+            pools.flatMap { $0.settings.instanceTypes.compactMap($0.settings.machine) }.map(\.deviceResource))
+        guard !offered.isEmpty, let unserved = purchases?.unserved else { return nil }
+        let requested = unserved.compactMap { snapshot.podIndex(of: $0.pod) }.flatMap {
+            snapshot.pods[$0].requests.entries
+        }
+        let missing = Set(requested.map(\.name).filter(\.isAccelerator)).subtracting(offered).sorted().first { name in
+            snapshot.nodes.allSatisfy { $0.allocatable[name] == 0 }
+        }
+        return missing.map {
+            InputDoubt(
+                .foundPools,
+                "the machines of \(InputDoubt.list(Set(pools.map(\.source)).sorted())) have \(InputDoubt.list(offered.map(\.rawValue).sorted())), not \($0)"
+            )
+        }
+    }
+
     private static let priceNote: String = "the price of"
 
     /// Drops what the pool says about the catalogue's prices, because current ones replace them.

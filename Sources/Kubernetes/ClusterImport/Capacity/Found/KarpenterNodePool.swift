@@ -188,6 +188,12 @@ struct KarpenterNodePool {
         if !found.unknown.isEmpty {
             pool.notes.append("\(found.unknown.joined(separator: ", ")): not in the catalogue, so not bought")
         }
+        let unused = nodeClass?.reservations.first { types.contains($0.instanceType) }
+        if let unused, !self.requirements.admit(CapacityType.reserved.rawValue, for: Key.capacityType) {
+            pool.notes.append(
+                "the reservation of \(unused.instanceType) is not used, because the NodePool does not allow reserved capacity"
+            )
+        }
         if zones.isEmpty { pool.notes.append("no zone is known: list the pool's zones under zones") }
         return pool
     }
