@@ -15,6 +15,7 @@ struct TableRows: Sequence, IteratorProtocol {
         var isHeader = false
         /// Whether a quote in the row is never closed, so that its cell has the rest of the file.
         var hasOpenQuote: Bool = false
+        var hasSemicolons: Bool = false
 
         /// Whether at least two cells begin with a digit, which tells a row of data from a title or a prompt.
         var hasNumbers: Bool { self.cells.count { $0.first?.isNumber == true } >= 2 }
@@ -58,6 +59,7 @@ struct TableRows: Sequence, IteratorProtocol {
             self.separator = separator
             let line = self.line
             var row = Row(line: line, cells: [], isHeader: isHeader)
+            row.hasSemicolons = separator == UInt8(ascii: ";")
             if separator == Self.space {
                 row.cells = self.alignedCells(text)
                 (self.position, self.line) = (text.endIndex + 1, line + 1)

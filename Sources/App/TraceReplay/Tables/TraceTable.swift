@@ -6,6 +6,9 @@ struct TraceTable {
     /// Each has one cell per column.
     private var rows: [TableRows.Row] = []
 
+    /// The columns in which `7.200` may be more than a thousand, as spreadsheets write it where they use semicolons.
+    private var groupedColumns: Set<String> = []
+
     var rowCount: Int { self.rows.count }
 
     init(file: String, text: String) throws(TraceError) {
@@ -29,6 +32,16 @@ struct TraceTable {
             }
             self.rows.append(row)
         }
+        guard first.hasSemicolons else { return }
+        for (index, name) in self.header.cells.enumerated()
+        where self.rows.allSatisfy({ Self.mayBeGrouped($0.cells[index]) }) {
+            self.groupedColumns.insert(name)
+        }
+    }
+
+    private static func mayBeGrouped(_ text: String) -> Bool {
+        let groups = text.prefix { $0 != "," }.split(separator: ".", omittingEmptySubsequences: false)
+        return groups[0].count <= 3 && groups.dropFirst().allSatisfy { $0.count == 3 } && !text.hasPrefix("0.")
     }
 
     private static func openQuote(in row: TableRows.Row, of file: String) -> TraceError {
@@ -84,7 +97,7 @@ struct TraceTable {
     /// Also reads `8.0` and `8,0`, as spreadsheets write whole numbers.
     func number(_ name: String, row: Int, in range: ClosedRange<Int> = 0...Int(Int32.max)) throws(TraceError) -> Int {
         let text = try self.text(name, row: row)
-        guard let number = Self.decimal(text).flatMap(Int.init(exactly:)), range.contains(number) else {
+        guard let number = self.decimal(text, in: name).flatMap(Int.init(exactly:)), range.contains(number) else {
             throw self.error(
                 in: name, row: row, found: "'\(text.prefix(80))'",
                 expected: "a whole number from \(range.lowerBound) to \(range.upperBound)")
@@ -95,7 +108,8 @@ struct TraceTable {
     /// Reads seconds or `[D-]HH:MM:SS`, rounded to whole seconds.
     func seconds(_ name: String, row: Int) throws(TraceError) -> Int64 {
         let text = try self.text(name, row: row)
-        guard let seconds = Self.decimal(text) ?? Self.clockSeconds(text), (0...Self.longestSeconds).contains(seconds)
+        guard let seconds = self.decimal(text, in: name) ?? Self.clockSeconds(text),
+            (0...Self.longestSeconds).contains(seconds)
         else {
             throw self.error(
                 in: name, row: row, found: "'\(text.prefix(80))'",
@@ -124,7 +138,8 @@ struct TraceTable {
     }
 
     /// Nil for `1,234`, which may be a fraction or more than a thousand.
-    private static func decimal(_ text: String) -> Double? {
+    private func decimal(_ text: String, in column: String) -> Double? {
+        if self.groupedColumns.contains(column), text.contains(".") { return nil }
         guard let comma = text.firstIndex(of: ",") else { return Double(text) }
         let fraction = text[comma...].dropFirst()
         return fraction.count == 3 ? nil : Double("\(text[..<comma]).\(fraction)")
