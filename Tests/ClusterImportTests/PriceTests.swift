@@ -9,6 +9,7 @@ struct PriceTests {
         "provider: {nodeClaims: {nodeClass: {group: karpenter.k8s.aws, kind: EC2NodeClass, name: c}}}"
     private static let live: KarpenterPrices = KarpenterPrices([
         (["instance_type": "p4d.24xlarge", "capacity_type": "spot", "zone": "eu-west-1a"], 11),
+        (["instance_type": "p4d.24xlarge", "capacity_type": "spot", "zone": "eu-west-1b"], -9),
         (["instance_type": "p4d.24xlarge", "capacity_type": "on-demand", "zone": "eu-west-1a"], 0),
         (["instance_type": "p4d.24xlarge", "capacity_type": "on-demand", "zone": "us-east-1a"], 5),
     ])
@@ -103,5 +104,15 @@ struct PriceTests {
         var configuration = self.discovered(["spec: {priceAdjustment: '-50%'}"])
         Self.live.complete(&configuration)
         #expect(self.prices(configuration) == ["~400", "500"])
+    }
+
+    @Test(
+        "a zone in which Karpenter lacks the type is not bought from, unless it knows no zone of the pool",
+        arguments: [("eu-west-1a, eu-west-1b", [false, true]), ("eu-west-1b, eu-west-1c", [false, false])])
+    func unavailableZone(zones: String, blocked: [Bool]) {
+        var configuration = self.configuration("p4d.24xlarge", zones, "capacityTypes: [spot]")
+        Self.live.complete(&configuration)
+        let pools = NodePoolBuilder(configuration: configuration, topology: Topology()).pools().pools
+        #expect(pools.flatMap(\.offerings).map(\.isBlocked) == blocked)
     }
 }

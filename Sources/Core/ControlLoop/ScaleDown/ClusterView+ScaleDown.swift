@@ -64,7 +64,7 @@ extension ClusterView {
         return self.templates.pool(named: claim.pool)?.offerings.contains {
             $0.key.capacityType == .spot && $0.key.instanceType == claim.offering.instanceType
                 && self.configuration.interruptions.expectedCostPerHour($0, count: 1, together: false) < price
-                && !backoff.isBlocked($0.key, atSeconds: self.now.seconds)
+                && !$0.isBlocked && !backoff.isBlocked($0.key, atSeconds: self.now.seconds)
         } ?? false
     }
 

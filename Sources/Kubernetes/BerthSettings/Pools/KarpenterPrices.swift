@@ -2,22 +2,33 @@ import SchedulingModel
 
 /// The current prices that Karpenter's provider for AWS exports as a metric. They include its NodeOverlays.
 package struct KarpenterPrices: Sendable {
-    /// The range bridges a restart of Karpenter.
-    package static let query: String =
-        "max by (instance_type, capacity_type, zone) "
-        + "(last_over_time(karpenter_cloudprovider_instance_type_offering_price_estimate[1h]))"
+    /// The prices, negative for offerings that have not been available for an hour. That time bridges a restart of Karpenter.
+    package static let query: String = {
+        let (byOffering, prefix) = (
+            "max by (instance_type, capacity_type, zone)", "karpenter_cloudprovider_instance_type"
+        )
+        let prices = "\(byOffering) (last_over_time(\(prefix)_offering_price_estimate[1h]))"
+        let missing = "\(byOffering) (max_over_time(\(prefix)_offering_available[1h])) == 0"
+        return "(\(prices) unless \(missing)) or -(\(prices) > 0)"
+    }()
 
     private var byType: [String: [PoolSettings.PriceSetting]] = [:]
+    private var available: Set<OfferingKey> = []
 
     package var isEmpty: Bool { self.byType.isEmpty }
 
     /// - Parameter series: The answer to `query`. Karpenter writes 0 for a price that it does not know.
     package init(_ series: [(labels: [String: String], usdPerHour: Double)] = []) {
-        for (labels, dollars) in series where dollars > 0 && dollars < 1e6 {
+        for (labels, value) in series {
             guard let type = labels["instance_type"], let zone = labels["zone"],
                 let capacityType = labels["capacity_type"].flatMap(CapacityType.init(rawValue:)),
                 capacityType != .reserved
             else { continue }
+            if value >= 0 {
+                self.available.insert(OfferingKey(instanceType: type, zone: zone, capacityType: capacityType))
+            }
+            let dollars = abs(value)
+            guard dollars > 0, dollars < 1e6 else { continue }
             let price = Int64((dollars * 1e6).rounded())
             self.byType[type, default: []].append(
                 .init(instanceType: type, capacityType: capacityType, zone: zone, microUSDPerHour: price))
@@ -45,6 +56,19 @@ package struct KarpenterPrices: Sendable {
                 }
             }
             configuration.pools[index].add(reported: prices, isDiscovered: isDiscovered)
+            configuration.pools[index].unavailable = self.unavailable(in: pool)
         }
+    }
+
+    /// The offerings that Karpenter has only in other zones of the pool.
+    private func unavailable(in pool: PoolSettings) -> Set<OfferingKey> {
+        var missing: Set<OfferingKey> = []
+        for type in pool.instanceTypes {
+            for capacityType in pool.capacityTypes {
+                let all = Set(pool.zones.map { OfferingKey(instanceType: type, zone: $0, capacityType: capacityType) })
+                if !all.isDisjoint(with: self.available) { missing.formUnion(all.subtracting(self.available)) }
+            }
+        }
+        return missing
     }
 }

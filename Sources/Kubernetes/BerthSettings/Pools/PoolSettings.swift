@@ -33,6 +33,8 @@ public struct PoolSettings: Hashable, Sendable {
     public var reserved = ResourceAmounts()
     /// Later entries take precedence.
     package var overlays: [NodeOverlay] = []
+    /// The offerings that the cloud does not sell, by Karpenter's metrics.
+    package var unavailable: Set<OfferingKey> = []
     /// If there are any, only they are offered as the capacity type `reserved`.
     package var reservations: [CapacityReservation] = []
     package var catalog = InstanceCatalog()

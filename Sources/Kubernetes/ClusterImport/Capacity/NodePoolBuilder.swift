@@ -138,6 +138,7 @@ public struct NodePoolBuilder: Sendable {
                     interruptionsPerHour: capacityType == .spot ? machine.interruptionsPerHour : 0,
                     template: self.template(machine, key, settings))
                 offering.capacity = machine.capacity
+                offering.isBlocked = settings.unavailable.contains(key)
                 offering.onDemandPerHourMicroUSD = prices.price(.onDemand, in: zone)?.microUSDPerHour
                 offering.isPriceEstimated = price.isEstimate
                 let counts = reservations.compactMap(\.count)
