@@ -7,9 +7,9 @@ from pathlib import Path
 from lint_links import ROOT, links
 
 # With the files that the guides' commands read.
-CONTENTS = ("README.md", "LICENSE", "docs", "examples", "manifests", "charts/berth/files")
+CONTENTS = ("README.md", "LICENSE", "docs", "examples", "manifests", "charts/berth")
 # Whatever else lies in these folders, such as a key that a guide has generated, stays out of the packages.
-SUFFIXES = {".md", ".png", ".svg", ".json", ".gz", ".yaml", ".csv", ".py", ".sh", ".txt"}
+SUFFIXES = {".md", ".png", ".svg", ".json", ".gz", ".yaml", ".csv", ".py", ".sh", ".txt", ".tpl"}
 
 
 def manual_files() -> set[Path]:

@@ -122,7 +122,7 @@ class Checks:
         check(f"{name}: unpacked, and the example planned, in {time.monotonic() - start:.1f} s", PLANNED in text, text)
         text = root.output("sh", "-ec", f"""
             cd '{PREFIX}'
-            ls docs/guides/install.md
+            ls docs/guides/install.md charts/berth/Chart.yaml charts/berth/templates/_pods.tpl
             berth compare examples/made-up-week.json.gz""")
         check(f"{name}: it has the manual, and compares the made-up week", "That saves" in text, text)
 
