@@ -12,10 +12,15 @@ extension JobSet {
     /// rounds of other Jobs to complete. A Job that runs alone is left out.
     var sharedGangs: [String: SharedGang] {
         var rounds: [String: Int] = [:]
+        let holders: Set<String> = Set(
+            self.replicatedJobs.filter(\.template.spec.template.spec.requestsAccelerator).map(\.name))
         // A Job may depend only on earlier ones.
         for job in self.replicatedJobs {
+            // A Job stays with the accelerators that are held for it, unless it waits for others to be freed.
+            let step: Int =
+                holders.isDisjoint(with: job.awaitedComplete) && !holders.isDisjoint(with: job.awaitedReady) ? 0 : 1
             let awaited: [Int] =
-                job.awaitedReady.map { rounds[$0] ?? 0 } + job.awaitedComplete.map { (rounds[$0] ?? 0) + 1 }
+                job.awaitedReady.map { rounds[$0] ?? 0 } + job.awaitedComplete.map { (rounds[$0] ?? 0) + step }
             rounds[job.name] = awaited.max() ?? 0
         }
         let jobsByRound = Dictionary(grouping: self.replicatedJobs.filter(\.joinsOthers)) { rounds[$0.name] ?? 0 }
