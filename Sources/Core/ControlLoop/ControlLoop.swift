@@ -273,6 +273,7 @@ public struct ControlLoop: Sendable {
         var deadlines = self.decisions.refusals.values.map(\.untilMillis) + self.gathering.deadlines(among: self.groups)
         deadlines +=
             self.queueDeadlines + self.holds.deadlines + self.spreadWaits.deadlines + self.extenderBookings.deadlines
+        if !self.cluster.launchers.isEmpty { deadlines += self.view.earlyLaunchers.values }
         deadlines += self.startTimeouts.deadlines + [self.precautions.idleHolders.nextChange].compactMap(\.self)
         if self.isLeader {
             deadlines += self.preemptionDeadlines(after: time) + self.capacityCycleDeadlines(after: time)

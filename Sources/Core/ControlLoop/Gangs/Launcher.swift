@@ -10,6 +10,9 @@ package struct Launcher: Hashable, Sendable {
     /// When it last exited, in seconds since 1970. Only set once it has used half of its default retries.
     package var exitSeconds: Int64?
 
+    /// How long after its creation it waits for the pods of its workers to exist.
+    static let patienceSeconds: Int64 = 15
+
     package init(of group: PodGroupKey, isFailing: Bool) {
         self.group = group
         self.isFailing = isFailing
@@ -20,7 +23,19 @@ extension ClusterView {
     /// The launchers that must not start yet. One that is a member of its gang waits like any other member.
     var waitingLaunchers: [PodKey] {
         self.launchersWithoutWorkers.filter { $0.pod.state.node == nil && $0.pod.state.group == nil }.map(
-            \.pod.state.key)
+            \.pod.state.key) + self.earlyLaunchers.filter { $0.value > self.now }.keys
+    }
+
+    /// Until when the launchers wait whose workers do not exist yet, because their controller may be creating them.
+    var earlyLaunchers: [PodKey: Instant] {
+        self.cluster.launchers.reduce(into: [:]) { ends, key in
+            guard let pod = self.pods[key], pod.state.node == nil, pod.mechanism != .scheduler,
+                let group = pod.launcher?.group, self.groups[group] == nil,
+                pod.state.creationSeconds <= self.wallSeconds + Launcher.patienceSeconds
+            else { return }
+            ends[key] = self.configuration.instant(
+                at: WallTime(seconds: pod.state.creationSeconds + Launcher.patienceSeconds))
+        }
     }
 
     /// Proposes to evict the launchers whose workers wait, so that their successors wait too. A launcher that goes on
