@@ -97,4 +97,17 @@ struct JobEvictionTests {
         let retries = JobRetries(job: "train", evictionsLeft: nil, lossCount: 1)
         #expect([0, 1, 2, 8, 900].map(retries.waitSeconds) == [0, 20, 40, 600, 600])
     }
+
+    @Test(
+        "a gang that ignores evictions is evicted whole if its peers' exits would use up its retries",
+        arguments: [(0, StopCost.PeerLoss.spendsLastRestarts), (20, .restarts)])
+    func peersThatExit(limit: Int, expected: StopCost.PeerLoss) {
+        let job = """
+            {apiVersion: batch/v1, kind: Job, metadata: {name: train}, spec: {parallelism: 4, completions: 4, \
+            completionMode: Indexed, backoffLimit: \(limit), podFailurePolicy: {rules: [\(Self.ignore)]}, template: {\
+            metadata: {annotations: {berth.dev/min-member: "4"}}, \
+            spec: {restartPolicy: Never, containers: [{name: c, resources: {limits: {nvidia.com/gpu: 1}}}]}}}}
+            """
+        #expect(ManifestImport.cluster(job).pod("train-0")?.stopCost.peerLoss == expected)
+    }
 }

@@ -10,6 +10,8 @@ enum PeerAnswer: Equatable {
     case goesOn
     /// The member's containers exit. Its owner fails once that has happened so often to all its present pods together.
     case exits(limit: Int)
+    /// The member's pod fails, and uses one of these retries. Its eviction would use none.
+    case failsUnlessEvicted(retries: Int)
 
     private static let rules: [PeerRule] = Integration.all.compactMap(\.peers)
 
@@ -29,6 +31,11 @@ extension StopCost.PeerLoss {
     init(among members: [TrackedPod], mayBeShards: @autoclosure () -> Bool) {
         self = .restarts
         for pods in Dictionary(grouping: members, by: \.state?.controllerName).values {
+            if case .failsUnlessEvicted(let retries)? = pods[0].peerAnswer, self == .restarts, members.count > 1,
+                retries < 2 * pods.count - 1, !mayBeShards()
+            {
+                self = .spendsLastRestarts
+            }
             let limits: [Int] = pods.compactMap { if case .exits(let limit)? = $0.peerAnswer { limit } else { nil } }
             guard let limit = limits.min() else { continue }
             let peerCount: Int = min(pods.count, members.count - 1)

@@ -21,6 +21,8 @@ struct JobEvictionRules: Equatable {
     let parallelism: Int
     /// With `restartPolicy: OnFailure`, the work ends once the containers of the present pods have restarted so often.
     let containerRestartLimit: Int?
+    /// The retries that are left, if a crash uses them and an eviction does not.
+    let retriesOnlyForCrashes: Int?
 
     /// Nil if `managedBy` names a controller other than the built-in Job controller, because its rules are unknown.
     ///
@@ -35,6 +37,9 @@ struct JobEvictionRules: Equatable {
         let restartsLeft: Int? = if let set { set.restartsLeft(for: job, failedBy: outcome == .failsJob) } else { 0 }
         self.isRestartedWhole = restartsLeft != 0
         self.containerRestartLimit = restartsLeft == 0 ? policy.backoffLimit : nil
+        let countsCrashes = policy.rules.first { $0.matchesExit(code: 1) }?.action != .ignore && restartsLeft == 0
+        self.retriesOnlyForCrashes =
+            outcome == .isIgnored && countsCrashes ? max(0, policy.backoffLimit - job.status.failedCount) : nil
         self.jobSet = job.metadata.controller.flatMap { $0.kind == "JobSet" ? $0.name : nil }
         let left: Int? =
             switch outcome {
@@ -100,6 +105,10 @@ struct JobEvictionRules: Equatable {
 }
 
 extension JobFailurePolicy.Rule {
+    fileprivate func matchesExit(code: Int64) -> Bool {
+        if case .exitCodes = self.pattern { self.matchesEviction(exitCode: code) } else { false }
+    }
+
     fileprivate func matchesEviction(exitCode: Int64) -> Bool {
         switch self.pattern {
         case .exitCodes(let codes, let isNegated): codes.contains(exitCode) != isNegated

@@ -36,7 +36,10 @@ extension OwnedPod {
     }
 
     var peersInJob: PeerAnswer? {
-        guard self.pod.spec.neverRestarts == false, let retries = self.jobRetries else { return nil }
+        guard let retries = self.jobRetries else { return nil }
+        guard self.pod.spec.neverRestarts == false else {
+            return self.jobRules?.retriesOnlyForCrashes.map(PeerAnswer.failsUnlessEvicted)
+        }
         let limit: Int? = if let rules = self.jobRules { rules.containerRestartLimit } else { retries.evictionsLeft }
         return limit.map(PeerAnswer.exits)
     }
