@@ -93,6 +93,10 @@ extension PlanReport {
         if isGroup { return .group(group) }
         return self.representative(in: namespace) { $0.controllerName == name }
             ?? self.replica(in: namespace, of: prefersGroup ? [] : SubjectKind.services.map { "\($0)/\(name)" })
+            // The Jobs of a JobSet or a TrainJob have longer names.
+            ?? self.representative(in: namespace) {
+                $0.usesDevices && $0.labels["jobset.sigs.k8s.io/jobset-name"] == name
+            }
     }
 
     /// - Parameter services: Each as `Kind/name`.

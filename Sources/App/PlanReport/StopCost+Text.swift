@@ -57,9 +57,9 @@ extension StopCost {
         case .unknownOwner: "if it does and the program resumes, \(annotate) \(Self.checkpointLine)"
         case .noController: "run it as a Job with retries"
         case .noRetries where self.cause == self.ownCause:
-            "raise the Job's backoffLimit, or a JobSet's failurePolicy.maxRestarts"
+            "raise or remove the Job's backoffLimit, or raise a JobSet's failurePolicy.maxRestarts"
         case .noRetries:
-            "raise backoffLimit, or replace it by backoffLimitPerIndex: 10 in an Indexed Job, or raise a JobSet's failurePolicy.maxRestarts"
+            "remove backoffLimit and use only backoffLimitPerIndex: 10 in an Indexed Job, or raise backoffLimit (a stop uses a retry for each pod) or a JobSet's failurePolicy.maxRestarts"
         case .ownerFails(_, let remedy): "set \(remedy)"
         }
     }
