@@ -231,4 +231,27 @@ struct ServiceTurnTests {
             machines: [.init(id: MachineID("m1"), offering: claim.offering, token: claim.token)])
         #expect(world.briefs.contains { $0.contains("launching") } != hasPlainNode)
     }
+
+    @Test("spot is tried again after its back-off, although the trial of a smaller type has failed meanwhile")
+    func retryAfterBackOff() {
+        var pool = CapacityWorld.pool()
+        var small = pool.offerings[0]
+        small.key = OfferingKey(instanceType: "small", zone: "a", capacityType: .spot)
+        small.template.allocatable[.nvidiaGPU] = 0
+        small.template.devicePools = []
+        pool.offerings.append(small)
+        let claim = LaunchClaim(
+            token: "t-old", pool: "gpus", offering: CapacityWorld.onDemand, count: 1, sinceMillis: 999_990_000,
+            phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
+        var world = CapacityWorld(
+            nodes: [CapacityWorld.node("m1")], pods: ["a", "b"].map { Self.replica($0, on: "m1") }, pool: pool,
+            claims: [claim], machines: [.init(id: MachineID("m1"), offering: claim.offering, token: claim.token)])
+        world.write()
+        world.launch(.refused(.noCapacity))
+        for action in world.asked { if case .forget = action.kind { world.answer(action, .succeeded) } }
+        world.write()
+        #expect(!world.briefs.contains { $0.contains("launching") })
+        for _ in 0..<3 { world.pass(25_000) }
+        #expect(world.briefs.contains { $0.contains("launching") })
+    }
 }

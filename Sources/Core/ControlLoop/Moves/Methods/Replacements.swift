@@ -135,7 +135,13 @@ struct Replacements: Sendable {
                 let offer = try planner.firstThatFits(offers, workload, in: trials.settled(), pools: pools),
                 let pool = pools.firstIndex(where: { $0.name == offer.offering.pool })
             else {
-                self.pauseEnds[first] = view.now + Self.pauseMillis
+                // The only offering that fits may be in back-off.
+                let retry = view.launches.backoff[workload.bought[0].node.pool].nextEnd(atSeconds: view.now.seconds)
+                self.pauseEnds[first] = min(view.now + Self.pauseMillis, retry.map(Instant.init(seconds:)) ?? .max)
+                if retry != nil {
+                    self.worthRetrying.insert(first)
+                    self.look(at: self.pauseEnds[first])
+                }
                 continue
             }
             proposals.append(
