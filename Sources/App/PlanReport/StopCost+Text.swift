@@ -22,6 +22,7 @@ extension StopCost.Kind {
 }
 
 extension StopCost {
+    private static let retryLines: String = "backoffLimitPerIndex: 10 and maxFailedIndexes: 0"
     static let checkpointLine: String = "berth.dev/checkpoint-every: 30m"
     static let safeToEvictLine: String = "cluster-autoscaler.kubernetes.io/safe-to-evict: \"true\""
 
@@ -50,16 +51,15 @@ extension StopCost {
         let annotate = "annotate \(self.cause == self.ownCause ? "the pod" : "all members") with"
         return switch self.cause {
         case .unstated, .replica, .checkpoints, .safeToEvict, .lostWorkHours: nil
-        case .noCheckpoints: "if the program resumes from checkpoints, \(annotate) \(Self.checkpointLine)"
+        case .noCheckpoints:
+            "if the program resumes from checkpoints, \(annotate) \(Self.checkpointLine), and add the retries and the gate of docs/guides/train-on-spot.md"
         case .mayTrain: "give a service a readinessProbe; if a job resumes, \(annotate) \(Self.checkpointLine)"
         case .session: "if that does no harm, \(annotate) \(Self.safeToEvictLine)"
         case .ungatedLauncher: "give the launcher's template the same scheduling gate as the workers"
         case .unknownOwner: "if it does and the program resumes, \(annotate) \(Self.checkpointLine)"
         case .noController: "run it as a Job with retries"
-        case .noRetries where self.cause == self.ownCause:
-            "raise or remove the Job's backoffLimit, or raise a JobSet's failurePolicy.maxRestarts"
         case .noRetries:
-            "remove backoffLimit and use only backoffLimitPerIndex: 10 in an Indexed Job, or raise backoffLimit (a stop uses a retry for each pod) or a JobSet's failurePolicy.maxRestarts"
+            "replace backoffLimit by \(Self.retryLines) in an Indexed Job, or raise it in another Job, or raise a JobSet's failurePolicy.maxRestarts"
         case .ownerFails(_, let remedy): "set \(remedy)"
         }
     }
