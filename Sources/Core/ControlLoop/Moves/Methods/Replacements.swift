@@ -57,7 +57,7 @@ struct Replacements: Sendable {
     private mutating func move(to claim: LaunchClaim, _ trials: inout Trials) throws(RefusedPlan) -> Proposal? {
         let view = trials.view
         guard let new = view.readyNodes(of: claim),
-            var workload = view.workload(replacedBy: claim),
+            var workload = view.workload(replacedBy: claim), !Self.isBeingEvicted(workload, view),
             MoveCandidates(view).obstacle(to: workload.pods, for: .cheaperNodes, leaving: workload.nodes) == nil
         else { return nil }
         workload.anchorNodes = trials.anchorNodes(for: workload) ?? []
@@ -94,7 +94,8 @@ struct Replacements: Sendable {
             let nodes = view.nodesRestarting(with: first)
             seen.formUnion(nodes)
             if self.worthRetrying.contains(first) { self.look(at: self.pauseEnds[first]) }
-            guard closed.isDisjoint(with: nodes), self.pauseEnds[first] == nil, var workload = view.workload(on: first)
+            guard closed.isDisjoint(with: nodes), self.pauseEnds[first] == nil, var workload = view.workload(on: first),
+                !Self.isBeingEvicted(workload, view)
             else { continue }
             if case let ripe = view.earliestMove(of: workload.pods, on: first), ripe > view.now {
                 self.look(at: ripe)
@@ -181,6 +182,11 @@ struct Replacements: Sendable {
             return nil
         }
         return Move(purpose: .cheaperNodeAtLimit, places: [], nodes: workload.nodes, unplaced: workload.pods.map(\.key))
+    }
+
+    /// A second move of the same pods could take the node on which the first one counts.
+    private static func isBeingEvicted(_ workload: ReplacementPlanner.Workload, _ view: ClusterView) -> Bool {
+        workload.pods.contains { view.decisions.evictions[$0.key] != nil }
     }
 
     private mutating func look(at time: Instant?, or other: Instant? = nil) {
