@@ -5,7 +5,7 @@ import TraceReplay
 
 /// The jobs that a replay evicts for one cause, and what they lose.
 struct EvictedJobs {
-    let cause: EvictionCause
+    let cause: EvictionCategory
     private var countByNamespace: [String: Int] = [:]
     /// For each job, its restarts, repeated work and further waits.
     private(set) var delaySeconds: [Int] = []
@@ -13,10 +13,10 @@ struct EvictedJobs {
     private(set) var lostGPUHours: Double = 0
 
     /// Nil if there is no such job.
-    init?(for cause: EvictionCause, in schedule: Schedule, _ work: ObservedWork) {
+    init?(for cause: EvictionCategory, in schedule: Schedule, _ work: ObservedWork) {
         self.cause = cause
         for (observed, job) in zip(work.jobs, schedule.jobs) {
-            let stops = job.stops.filter { EvictionCause($0.reason) == cause }
+            let stops = job.stops.filter { EvictionCategory($0.reason) == cause }
             guard !stops.isEmpty else { continue }
             let lost: Int64 = work.isService(observed) ? 0 : stops.reduce(0) { $0 + $1.lostSeconds }
             let waits: [Int] = stops.compactMap { job.waits.dropFirst($0.runIndex + 1).first?.count }
@@ -60,6 +60,6 @@ struct EvictedJobs {
 
 extension Comparison {
     var evictions: [EvictedJobs] {
-        EvictionCause.allCases.compactMap { EvictedJobs(for: $0, in: self.berth.schedule, self.work) }
+        EvictionCategory.allCases.compactMap { EvictedJobs(for: $0, in: self.berth.schedule, self.work) }
     }
 }

@@ -1,7 +1,7 @@
 import ControlLoop
 
 /// The reasons for evictions, grouped by the setting that avoids them.
-enum EvictionCause: String, CaseIterable {
+enum EvictionCategory: String, CaseIterable {
     case consolidation = "Consolidation"
     case preemption = "Preemption"
     case guarantee = "Guarantee"
