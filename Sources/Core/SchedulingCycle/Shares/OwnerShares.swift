@@ -127,6 +127,13 @@ struct OwnerShares: Sendable {
         return offered
     }
 
+    /// A `Placer` plans the nominated units beside changing parts of its backlog. If those could go first, a unit would
+    /// lose and regain its nomination in turns.
+    func offerNominatedFirst(_ units: [DemandUnit], starts: (DemandUnit) -> Bool) {
+        self.offer(units.filter(\.isNominated), starts: starts)
+        self.offer(units.filter { !$0.isNominated }, starts: starts)
+    }
+
     /// `takeTurns` for units in any order. Units with equal tickets keep their order.
     func offer(_ units: [DemandUnit], starts: (DemandUnit) -> Bool) {
         let lines = Dictionary(grouping: units, by: \.ticket.owner).values

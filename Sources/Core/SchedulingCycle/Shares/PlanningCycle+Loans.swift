@@ -20,7 +20,7 @@ extension PlanningCycle {
         let fixed: Int = pools.isEmpty ? present : self.state.cardCount { $0.labels[NodePool.label] == nil }
         var totals: [PodDemand: Int] = [:]
         var (shares, refusals) = (self.countingFirmPods(in: before), RefusedWorkloads())
-        before.offer(units.filter { obstacles[$0.subject] != nil }) { unit in
+        before.offerNominatedFirst(units.filter { obstacles[$0.subject] != nil }) { unit in
             let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
             // A pool that the unit cannot use does not make up for the GPUs that it takes.
             let members: [PodState] = unit.pods.map { self.snapshot.pods[$0] }
