@@ -81,6 +81,7 @@ extension ControlLoop {
 
     private mutating func noteEviction(of pod: PodState, _ reason: EvictionReason) {
         if self.view.cause(of: reason) == .move { self.moves.noteEviction(of: pod, reason, self.view) }
+        if let gang = self.gangs.gang(of: pod) { self.holds.noteEviction(from: gang) }
         switch reason {
         case .notStarted(let gang): self.startTimeouts.noteEviction(of: gang, self.now)
         case .gangIncomplete, .gangMoves, .replaced, .moved:

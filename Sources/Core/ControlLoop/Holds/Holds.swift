@@ -15,10 +15,19 @@ struct Holds: Sendable {
         let end: Instant
     }
 
+    /// How far the move of a gang is.
+    private enum MoveStage: Equatable {
+        /// If the gang goes now, its job has ended or was deleted.
+        case runs
+        /// - Parameter owner: The UID of the owner that will replace the members, once that is known.
+        case stops(owner: String?)
+    }
+
     var nominations = Nominations()
     var spares = Spares()
     private(set) var crashed = CrashedGangs()
     private var successors: [StandIn: [Successor]] = [:]
+    private var moveStages: [PodGroupKey: MoveStage] = [:]
     /// The moves that were recalled since the last review.
     private var recalled: Set<StandIn> = []
     /// For the launches of gangs: until when their nodes are kept, unless machines are still expected.
@@ -62,6 +71,7 @@ struct Holds: Sendable {
     mutating func noteCrash(of pod: ObservedPod, owner: String, _ view: ClusterView) {
         guard let gang = view.gangs.gang(of: pod.state), pod.state.node != nil, pod.wasPlacedByUs, pod.state.usesDevices
         else { return }
+        self.moveStages[gang]? = .stops(owner: owner)
         let now = view.configuration.wallTime(at: view.now)
         switch view.decisions.evictions[pod.state.key] {
         case nil, .interrupted?: break
@@ -75,11 +85,19 @@ struct Holds: Sendable {
         self.restarts[gang]?.owner = owner
     }
 
-    /// Ends what `noteCrash` keeps for the gangs of these owners.
+    mutating func noteEviction(from gang: PodGroupKey) {
+        if self.moveStages[gang] == .runs { self.moveStages[gang] = .stops(owner: nil) }
+    }
+
+    /// Ends what is kept after a crash or for a move of the gangs of these owners.
     ///
     /// - Returns: Whether there was such a gang.
     mutating func noteEnd(ofOwners owners: Set<String>) -> Bool {
-        let gangs = self.crashed.forget(owners: owners)
+        var gangs = self.crashed.forget(owners: owners)
+        for case (let gang, .stops(let owner?)) in self.moveStages where owners.contains(owner) {
+            self.successors[StandIn(for: .gang(gang), because: .moved)] = nil
+            gangs.append(gang)
+        }
         for gang in gangs { self.restarts[gang] = nil }
         return !gangs.isEmpty
     }
@@ -115,6 +133,7 @@ struct Holds: Sendable {
         // An earlier move of these pods may have failed.
         for standIn in Set(moved.map { Self.moved($0, view.gangs.gang(of: $0)) }) {
             self.successors[standIn]?.removeAll { keys.contains($0.pod.key) }
+            if let gang = standIn.workload.gang { self.moveStages[gang] = .runs }
         }
         for place in places {
             guard let pod = view.pods[place.pod]?.state else { continue }
@@ -238,13 +257,12 @@ struct Holds: Sendable {
         }
         for (standIn, successors) in self.successors {
             let gang = standIn.workload.gang
-            let isNeeded =
-                standIn.cause == .requeued
-                ? gang.map(view.stayingMembers)?.count ?? 0 < successors.count
-                : standIn.cause == .moved || gang.map { self.awaitsMembers($0, view) } == true
-            let left = isNeeded ? successors.filter { $0.end > view.now } : []
+            let left = self.isNeeded(standIn, for: successors, view) ? successors.filter { $0.end > view.now } : []
             if left.isEmpty, standIn.cause == .lostMember, let gang { self.crashed.endRestart(of: gang) }
             self.successors[standIn] = left.isEmpty ? nil : left
+        }
+        for gang in self.moveStages.keys where self.successors[StandIn(for: .gang(gang), because: .moved)] == nil {
+            self.moveStages[gang] = nil
         }
         for (gang, restart) in self.restarts {
             let members = view.stayingMembers(of: gang)
@@ -268,10 +286,17 @@ struct Holds: Sendable {
         }
     }
 
-    private func awaitsMembers(_ gang: PodGroupKey, _ view: ClusterView) -> Bool {
-        view.isBelowMinimum(gang)
-            || self.crashed.restarting.contains(gang)
-                && view.stayingMembers(of: gang).allSatisfy { view.place(of: $0) == nil }
+    private func isNeeded(_ standIn: StandIn, for successors: [Successor], _ view: ClusterView) -> Bool {
+        guard let gang = standIn.workload.gang else { return standIn.cause != .lostMember }
+        if standIn.cause == .requeued { return view.stayingMembers(of: gang).count < successors.count }
+        if standIn.cause == .moved { return self.moveStages[gang] != .runs || view.groups[gang] != nil }
+        if view.isBelowMinimum(gang) { return true }
+        guard self.crashed.restarting.contains(gang) else { return false }
+        // A failed Job is no part of its gang until the owner has created it again.
+        let lacksJob: Bool =
+            view.groups[gang]?.hasSeparateJobs == true
+            && successors.compactMap(\.pod.group).contains { view.groups[$0] == nil }
+        return lacksJob || view.stayingMembers(of: gang).allSatisfy { view.place(of: $0) == nil }
     }
 
     /// Call it after `review`.
