@@ -278,6 +278,7 @@ struct ChaosWorld {
                 "\(pod.schedulingPhase)", text(pod.requests), "priority \(pod.priority)",
                 pod.isTerminating ? "terminating" : nil, pod.nominatedNode.map { "nominated to \($0)" },
                 published.plan.pending.first { $0.pod == pod.key }?.reason.rawValue,
+                published.purchases?.unserved.first { $0.pod == pod.key }?.reason.rawValue,
             ]
             self.note("pod \(pod.key) \(facts.compactMap(\.self).joined(separator: " "))")
         }
