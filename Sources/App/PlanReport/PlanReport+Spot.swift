@@ -24,17 +24,22 @@ extension PlanReport {
     private var unpreparedWork: [Unprepared] {
         let placed = Dictionary(self.plan.assignments.map { ($0.pod, $0.node) }) { $1 }
         var (singles, gangs) = ([Unprepared](), [PodGroupKey: Unprepared]())
-        for pod in self.snapshot.pods where pod.stopCost.kind >= .repeats && pod.usesDevices && !pod.isTerminating {
+        for pod in self.snapshot.pods where !pod.isTerminating {
+            guard (pod.stopCost.sharedCause?.kind ?? .serves) >= .repeats || pod.stopCost.kind >= .repeats else {
+                continue
+            }
             let (node, new) = ((pod.node ?? placed[pod.key]).flatMap(self.node), self.newNodes[pod.key])
             let isOnSpot = node?.isSpot ?? (new?.capacityType == .spot)
             let isBought =
                 node.map { $0.labels[NodePool.label] != nil } ?? (new != nil && new?.capacityType != .reserved)
-            guard isOnSpot || isBought else { continue }
+            // A pod without accelerators may be the driver of a job. A Ray worker may be on demand only for its head.
+            let isDriver = isOnSpot && isBought && pod.group == nil && pod.stopCost.ownCause == .noRetries
+            guard pod.usesDevices || isDriver, isOnSpot ? pod.stopCost.kind >= .repeats : isBought else { continue }
             let gang = self.topLevelGroup(of: pod.key)
             var work =
                 gang.flatMap { gangs.removeValue(forKey: $0) }
                 ?? Unprepared(name: gang?.description ?? "\(pod.key.namespace)/\(pod.controller.name)")
-            work.pods.append(pod)
+            work.pods.insert(pod, at: work.pods.first?.stopCost.kind ?? .ends < pod.stopCost.kind ? 0 : work.pods.count)
             (work.isOnSpot, work.isBought) = (work.isOnSpot || isOnSpot, work.isBought || isBought)
             if let gang { gangs[gang] = work } else { singles.append(work) }
         }

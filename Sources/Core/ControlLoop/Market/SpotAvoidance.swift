@@ -30,7 +30,9 @@ struct SpotAvoidance: Sendable {
             let members = gang.map(view.stayingMembers) ?? [pod]
             var states = members.map(\.state).sorted { $0.key < $1.key }
             for index in states.indices { view.history.apply(to: &states[index]) }
-            let avoidsSpot = states.contains(where: \.usesDevices) && rule.avoidsSpot(states)
+            // A pod without accelerators may be the driver whose loss fails a job that has some.
+            let mayBeDriver = gang == nil && pod.state.stopCost.ownCause == .noRetries
+            let avoidsSpot = (mayBeDriver || states.contains(where: \.usesDevices)) && rule.avoidsSpot(states)
             let loners = states.filter { $0.stopCost.peerLoss == .goesOn }
             let lonersAvoidSpot = avoidsSpot && rule.avoidsSpot(loners)
             for member in members {
