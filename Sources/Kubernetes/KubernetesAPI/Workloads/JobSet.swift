@@ -47,11 +47,28 @@ public struct JobSet: Hashable, Sendable, ObjectReadable {
         guard let metadata = fields.namedMetadata(), let spec = fields.requiredObject("spec") else { return nil }
         self.metadata = metadata
         self.replicatedJobs = spec.objects("replicatedJobs", as: ReplicatedJob.self)
+        Self.checkDependencies(in: spec)
         self.startsInOrder = spec.value["startupPolicy"]?["startupPolicyOrder"]?.string == "InOrder"
         self.isSuspended = spec.boolean("suspend") ?? false
         self.isFinished = fields.hasTrueCondition(["Completed", "Failed"])
         self.failurePolicy = spec.object("failurePolicy", as: JobSetFailurePolicy.self)
         let status = fields.object("status")
         self.restartCount = status?.count("restartsCountTowardsMax") ?? status?.count("restarts") ?? 0
+    }
+
+    private static func checkDependencies(in spec: ObjectReader) {
+        guard spec.value["replicatedJobs"]?.elements.contains(where: { $0["dependsOn"] != nil }) == true else { return }
+        var earlier: Set<String?> = []
+        for job in spec.objects("replicatedJobs") {
+            for dependency in job.objects("dependsOn") {
+                if !earlier.contains(dependency.value["name"]?.string) {
+                    dependency.report("name", severity: .warning, expected: "the name of an earlier replicated Job")
+                }
+                if !["Ready", "Complete"].contains(dependency.value["status"]?.string) {
+                    dependency.report("status", severity: .warning, expected: "Ready or Complete")
+                }
+            }
+            earlier.insert(job.value["name"]?.string)
+        }
     }
 }

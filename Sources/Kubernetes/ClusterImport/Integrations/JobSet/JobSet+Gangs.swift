@@ -8,9 +8,8 @@ extension JobSet {
         let isLate: Bool
     }
 
-    /// The gangs of the Jobs that run together, by replicated Job. Jobs run together if they wait for equally many
-    /// rounds of other Jobs to complete. A Job that runs alone is left out.
-    var sharedGangs: [String: SharedGang] {
+    /// By replicated Job: how many rounds of other Jobs must complete before it starts.
+    var rounds: [String: Int] {
         var rounds: [String: Int] = [:]
         let holders: Set<String> = Set(
             self.replicatedJobs.filter(\.template.spec.template.spec.requestsAccelerator).map(\.name))
@@ -23,6 +22,12 @@ extension JobSet {
                 job.awaitedReady.map { rounds[$0] ?? 0 } + job.awaitedComplete.map { (rounds[$0] ?? 0) + step }
             rounds[job.name] = awaited.max() ?? 0
         }
+        return rounds
+    }
+
+    /// The gangs of the Jobs of one round, by replicated Job. A Job that runs alone is left out.
+    var sharedGangs: [String: SharedGang] {
+        let rounds: [String: Int] = self.rounds
         let jobsByRound = Dictionary(grouping: self.replicatedJobs.filter(\.joinsOthers)) { rounds[$0.name] ?? 0 }
         // A launcher without accelerators finds its workers by the name of the set.
         let hasLauncher: Bool = self.replicatedJobs.contains { $0.name == "launcher" }

@@ -11,6 +11,7 @@ extension WorkloadExpander {
         guard self.admits(podCount, of: workload, field: "spec.replicatedJobs") else { return }
         let isInInput = self.objects.entry(.jobSet, workload.namespace, workload.name) != nil
         let sharedGangs = isInInput ? [:] : set.sharedGangs
+        let later = self.laterJobs(of: set, in: workload.namespace)
         var globalIndex = 0
         for replicated in set.replicatedJobs {
             for index in 0..<replicated.replicas {
@@ -21,13 +22,28 @@ extension WorkloadExpander {
                     job.spec.template.metadata.annotations[JobSetKeys.sharedGang] = sharedGangs[replicated.name]?.name
                 }
                 let id = WorkloadID(namespace: workload.namespace, kind: "Job", name: job.metadata.name)
-                if !self.workloads.contains(id) {
+                if !self.workloads.contains(id), !later.contains(replicated.name) {
                     self.expand(
                         job, of: workload, labels: set.labels(of: replicated, index: index, globalIndex: globalIndex))
                 }
                 globalIndex += 1
             }
         }
+    }
+
+    /// The replicated Jobs that start only after the present or next round with accelerators has completed.
+    private func laterJobs(of set: JobSet, in namespace: String) -> Set<String> {
+        guard case let rounds = set.rounds, rounds.values.contains(where: { $0 > 0 }) else { return [] }
+        let begun: [String: Int] = rounds.filter { name, _ in
+            let id: WorkloadID = WorkloadID(namespace: namespace, kind: "Job", name: "\(set.metadata.name)-\(name)-0")
+            return self.workloads.contains(id) || !self.existing.pods(madeBy: id).isEmpty
+        }
+        let present: Int = begun.values.max() ?? 0
+        let last: Int? = set.replicatedJobs.filter {
+            $0.replicas > 0 && $0.template.spec.template.spec.requestsAccelerator
+        }
+        .compactMap { rounds[$0.name] }.filter { $0 >= present }.min()
+        return Set(rounds.filter { $0.value > last ?? .max }.keys)
     }
 }
 
