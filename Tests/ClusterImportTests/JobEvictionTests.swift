@@ -100,12 +100,15 @@ struct JobEvictionTests {
 
     @Test(
         "a gang that ignores evictions is evicted whole if its peers' exits would use up its retries",
-        arguments: [(0, StopCost.PeerLoss.spendsLastRestarts), (20, .restarts)])
-    func peersThatExit(limit: Int, expected: StopCost.PeerLoss) {
+        arguments: [
+            (0, "min-member: '4'", StopCost.PeerLoss.spendsLastRestarts), (20, "min-member: '4'", .restarts),
+            (0, "checkpoint-every: 10m", .spendsLastRestarts),
+        ])
+    func peersThatExit(limit: Int, annotation: String, expected: StopCost.PeerLoss) {
         let job = """
             {apiVersion: batch/v1, kind: Job, metadata: {name: train}, spec: {parallelism: 4, completions: 4, \
             completionMode: Indexed, backoffLimit: \(limit), podFailurePolicy: {rules: [\(Self.ignore)]}, template: {\
-            metadata: {annotations: {berth.dev/min-member: "4"}}, \
+            metadata: {annotations: {berth.dev/\(annotation)}}, \
             spec: {restartPolicy: Never, containers: [{name: c, resources: {limits: {nvidia.com/gpu: 1}}}]}}}}
             """
         #expect(ManifestImport.cluster(job).pod("train-0")?.stopCost.peerLoss == expected)

@@ -27,12 +27,12 @@ extension StopCost.PeerLoss {
     /// What the loss of one member means for the others, by the restarts that their owners have left.
     ///
     /// - Parameter mayBeShards: Whether the members may be independent. They then count as peers only after all have
-    ///   restarted.
+    ///   restarted, or if their eviction costs neither work nor a retry.
     init(among members: [TrackedPod], mayBeShards: @autoclosure () -> Bool) {
         self = .restarts
         for pods in Dictionary(grouping: members, by: \.state?.controllerName).values {
             if case .failsUnlessEvicted(let retries)? = pods[0].peerAnswer, self == .restarts, members.count > 1,
-                retries < 2 * pods.count - 1, !mayBeShards()
+                retries < 2 * pods.count - 1, pods[0].state?.stopCost.ownCause.kind == .resumes || !mayBeShards()
             {
                 self = .spendsLastRestarts
             }
