@@ -1,4 +1,5 @@
 import ClusterImport
+import ControlLoop
 import KubernetesAPI
 import SchedulingModel
 import Testing
@@ -80,24 +81,28 @@ struct OperatorRecordingTests {
         #expect(stopped.evicted.map(\.name) == ["job-launcher-s5l7q"])
     }
 
-    @Test("a Job that completes soon after a notice gets one warning", arguments: [(Int64(900), 1), (5000, 0)])
-    func earlyCompletion(second: Int64, count: Int) {
+    @Test(
+        "a Job that completes soon after a notice gets one warning", arguments: [Int64(900), 5000],
+        ["1970-01-01T00:16:00Z", "unknown"])
+    func earlyCompletion(second: Int64, notice: String) {
         let objects = ManifestReader.read(
             """
             {apiVersion: batch/v1, kind: Job, metadata: {name: j, namespace: ml, uid: j}, status: {conditions: [{type: Complete, status: "True"}]},
               spec: {template: {spec: {containers: [{name: c}]}}}}
             ---
             {apiVersion: v1, kind: Pod, spec: {containers: [{name: c}]}, status: {phase: Succeeded},
-              metadata: {name: p, namespace: ml, uid: p, annotations: {berth.dev/checkpoint-by: "1970-01-01T00:16:00Z"},
+              metadata: {name: p, namespace: ml, uid: p, annotations: {berth.dev/checkpoint-by: "\(notice)"},
               ownerReferences: [{apiVersion: batch/v1, kind: Job, name: j, uid: j, controller: true}]}}
             """, file: "test"
         ).objects
         let importer = IncrementalImporter()
         _ = importer.take(objects)
         var completions = EarlyCompletions()
+        let pod = PodTarget(key: PodKey(namespace: "ml", name: "p"), uid: "p", version: 0)
+        completions.noteOpenNotices(to: [pod], atSeconds: 840) { _ in true }
         let events = [true, false].flatMap { wasRunning in
             completions.take(importer.ownerChanges(objects, removed: []), atSeconds: second) { _ in wasRunning }
         }
-        #expect(events.map { "\($0.kind) \($0.reason)" } == Array(repeating: "Job MayBeUnfinished", count: count))
+        #expect(events.map { "\($0.kind) \($0.reason)" } == (second == 900 ? ["Job MayBeUnfinished"] : []))
     }
 }

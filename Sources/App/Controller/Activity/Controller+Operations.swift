@@ -39,5 +39,11 @@ extension Controller {
             let purchases: [Purchase] = self.loop.published?.purchases?.purchases ?? []
             self.activity.decided(claim, among: purchases)
         }
+        let notified: [PodTarget] = output.poolActions.compactMap {
+            if case .mark(let target, let mark) = $0.kind, mark.byMillis == nil { target } else { nil }
+        }
+        guard !notified.isEmpty else { return }
+        let seconds: Int64 = (self.loop.configuration.epochMillis + self.nowMillis) / 1000
+        self.reporting.earlyCompletions.noteOpenNotices(to: notified, atSeconds: seconds) { self.loop.pod($0) != nil }
     }
 }
