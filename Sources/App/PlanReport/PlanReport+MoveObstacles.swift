@@ -6,7 +6,10 @@ extension PlanReport {
         guard let pod = self.snapshot.pods.first(where: { self.moveObstacles[$0.key] != nil && isMeant($0) }),
             let obstacle = self.moveObstacles[pod.key]
         else { return [] }
-        return ["", "Berth does not move pod \(pod.key): \(obstacle.text)"]
+        let kept: NodeName? = self.snapshot.pods.lazy.filter {
+            obstacle == .keptNode && ($0.key == pod.key || pod.group != nil && $0.group == pod.group)
+        }.compactMap(\.node).first { self.node($0)?.refusesDisruption == true }
+        return ["", "Berth does not move pod \(pod.key): \(obstacle.text)" + (kept.map { " (\($0))" } ?? "")]
     }
 }
 
@@ -26,7 +29,8 @@ extension MoveObstacle {
         case .keptNode: "a node of its workload has an annotation that forbids disruption"
         case .whenEmpty: "its pool scales down empty nodes only (consolidation: whenEmpty)"
         case .poolBudget: "a disruption budget of its pool allows too few nodes to be disrupted"
-        case .quota: "a ResourceQuota has no room for its successor, so other pods could take its place"
+        case .quota:
+            "a ResourceQuota of its namespace has no room for its successor, so other pods could take its place"
         case .rest(let end): "its workload has been moved, and rests until \(WaitText.time(end))"
         case .otherScheduler: "it has no gate, so kube-scheduler would place its successor"
         }

@@ -154,7 +154,7 @@ public struct PurchaseReport: Sendable {
             "  \(mark)\(Self.text(self.plan.pricePerHourMicroUSD)) USD per hour, "
                 + "\(Self.text(self.plan.expectedCostPerHourMicroUSD)) with expected interruptions\(bound)",
             "  \(month) per month at \(hours.joined(separator: " or ")) hours a week\(onDemand)",
-        ] + (hasEstimate ? ["  ~ an estimate: set priceFactor or prices in berth.yaml"] : [])
+        ] + (hasEstimate ? ["  ~ an estimate: set priceFactor or prices in the pool's settings"] : [])
     }
 
     /// `~` if a sum of these purchases' prices contains an estimate.

@@ -14,7 +14,7 @@ extension ReasonText {
                 ?? self.topologyWaitAdvice(fix, pending) ?? self.computeDomainAdvice(fix, pending)
                 ?? self.reclaimAdvice(fix, pending) ?? self.message(for: self.written(fix, pending))
             return self.smallerSubgroups(pending) + advice + self.scope(of: fix, pending)
-                + (pending.fixTakesPlannedRoom ? "; this plan uses that capacity for other workloads" : "")
+                + (pending.fixTakesPlannedRoom ? "; other pending workloads may then wait instead" : "")
                 + self.objection(to: fix) + self.brokenSlices(fix) + self.moveAdvice(fix)
                 + self.inferredGangAdvice(fix, pending)
         }

@@ -40,8 +40,8 @@ extension StopCost {
         case .ungatedLauncher: "its launcher has no gate, and uses up its retries while the workers wait"
         case .unknownOwner(let kind): "Berth does not know whether its \(kind.prefix(80)) replaces \(pod)"
         case .noController: "\(pod) has no controller"
-        case .noRetries where self.cause == self.ownCause: "its Job has no retry left, and fails"
-        case .noRetries: "its Job has fewer retries left than pods, and fails"
+        case .noRetries where self.cause == self.ownCause: "its Job has no retry left, and would fail"
+        case .noRetries: "its Job has fewer retries left than pods, and would fail"
         case .ownerFails(let kind, _): "its \(kind) fails if it loses \(pod)"
         }
     }

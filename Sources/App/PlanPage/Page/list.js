@@ -112,7 +112,7 @@ function fixRemark(fix) {
       : ['Preempt', 'MovePods', 'WaitForTermination'].includes(kind)
         ? '.'
         : `: ${message}.`;
-  return takesPlannedRoom ? `${remark} This plan uses that capacity for other workloads.` : remark;
+  return takesPlannedRoom ? `${remark} Other pending workloads may then wait instead.` : remark;
 }
 
 const purchaseText = ({ purchases, pods }) => {
