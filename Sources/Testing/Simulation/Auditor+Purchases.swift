@@ -46,9 +46,18 @@ extension Auditor {
             // A purchase is also useful if its pods fit only by displacing other pods, which could use the new nodes.
             let bought = Self.nodes(of: purchase, world)
             let isOfUse = zip(futures, placed).contains { future, placed in
-                let served = ClusterSnapshot(
-                    nodes: future.nodes + bought, pods: future.pods, groups: future.groups, topology: future.topology)
-                return (try? planner.plan(served)).map { $0.assignments.count > placed.count } ?? false
+                // The planner may put a gang on the nodes of an earlier launch, which only another gang needs.
+                let earlier = future.nodes.map(\.name).filter { published.snapshot.nodeIndex(of: $0) == nil }
+                let guided = future.pods.map {
+                    $0.group != nil && $0.group == purchase.group ? $0.avoiding(earlier) : $0
+                }
+                func count(_ pods: [PodState], on nodes: [NodeState]) -> Int {
+                    let trial = ClusterSnapshot(
+                        nodes: nodes, pods: pods, groups: future.groups, topology: future.topology)
+                    return (try? planner.plan(trial))?.assignments.count ?? 0
+                }
+                return count(future.pods, on: future.nodes + bought) > placed.count
+                    || count(guided, on: future.nodes + bought) > max(placed.count, count(guided, on: future.nodes))
             }
             if isOfUse { continue }
             self.report("\(purchase.offering) is bought twice for \(purchase.pods) at \(world.now)")
