@@ -23,8 +23,8 @@ struct SeenNode: Hashable {
     /// Whether the node's start-up deadline has passed. Labels or devices that are still missing are no longer
     /// expected.
     var isSettled = true
-    /// Labels that the node lacked at the end of its start-up and got later.
-    private(set) var laterLabels: [String: String] = [:]
+    /// Labels that the node lacked at the end of its start-up, but had earlier or later.
+    private(set) var passingLabels: [String: String] = [:]
 
     init(kind: Kind, node: NodeState) {
         self.kind = kind
@@ -32,15 +32,17 @@ struct SeenNode: Hashable {
     }
 
     /// Returns the newer of two nodes. For the same node, keeps the values from the end of its start-up, because other
-    /// clients may change a running node. Only its DaemonSet and static pods and `laterLabels` are updated.
+    /// clients may change a running node. Only its DaemonSet and static pods and `passingLabels` are updated.
     func updated(by other: SeenNode) -> SeenNode {
         guard self.node.name == other.node.name, self.sinceMillis == other.sinceMillis else {
             return other.isOlder(than: self) ? self : other.awaitingPods(of: self)
         }
-        guard self.isSettled else { return other.awaitingPods(of: self) }
-        var updated = self
-        updated.owned = other.owned
-        for (key, value) in other.node.labels where self.node.labels[key] == nil { updated.laterLabels[key] = value }
+        var updated = self.isSettled ? self : other.awaitingPods(of: self)
+        if self.isSettled { updated.owned = other.owned }
+        updated.passingLabels = self.passingLabels
+        for (key, value) in (self.isSettled ? other : self).node.labels where updated.node.labels[key] == nil {
+            updated.passingLabels[key] = value
+        }
         return updated
     }
 
