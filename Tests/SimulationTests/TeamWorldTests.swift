@@ -81,4 +81,7 @@ struct TeamWorldTests {
         let finding = world.auditor.finding
         #expect(finding?.contains("loses its room") == planted.map { _ in true }, "\(finding ?? "")")
     }
+
+    @Test("a replica is not refused and nominated in turns", .allSeedsOnly)
+    func steadyNomination() { #expect(ChaosRun.run(seed: 1_798_757_740_031).finding == nil) }
 }
