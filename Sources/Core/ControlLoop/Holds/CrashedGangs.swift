@@ -8,6 +8,8 @@ struct CrashedGangs: Sendable {
         var atSeconds: Int64
         /// The runs in a row that have ended within `shortRunSeconds`.
         var shortRunCount: Int = 0
+        /// For a gang of several Jobs, how many groups it had.
+        var groupCount: Int = 0
     }
 
     private var crashes: [PodGroupKey: Crash] = [:]
@@ -42,7 +44,17 @@ struct CrashedGangs: Sendable {
         self.restarting.insert(gang)
     }
 
-    mutating func endRestart(of gang: PodGroupKey) { self.restarting.remove(gang) }
+    mutating func expect(_ groupCount: Int, in gang: PodGroupKey) {
+        if groupCount > self.crashes[gang]?.groupCount ?? 0 { self.crashes[gang]?.groupCount = groupCount }
+    }
+
+    /// A failed Job is no part of its gang until the owner has created it again, so the rest seems complete.
+    func lacksJob(_ gang: PodGroupKey, groupCount: Int) -> Bool { groupCount < self.crashes[gang]?.groupCount ?? 0 }
+
+    mutating func endRestart(of gang: PodGroupKey) {
+        self.restarting.remove(gang)
+        self.crashes[gang]?.groupCount = 0
+    }
 
     /// - Returns: The gangs of these owners.
     mutating func forget(owners: Set<String>) -> [PodGroupKey] {

@@ -17,8 +17,9 @@ struct Holds: Sendable {
 
     /// How far the move of a gang is.
     private enum MoveStage: Equatable {
-        /// If the gang goes now, its job has ended or was deleted.
         case runs
+        /// Members have gone before their eviction. Their job may have ended or been deleted.
+        case exits
         /// - Parameter owner: The UID of the owner that will replace the members, once that is known.
         case stops(owner: String?)
     }
@@ -38,6 +39,8 @@ struct Holds: Sendable {
 
     /// How long a controller may take to replace a pod, after a Job's back-off.
     private static let successorMillis: Int64 = 120_000
+    /// How long a moved gang that has gone by itself may take to return, if no owner is known to replace it.
+    private static let returnMillis: Int64 = 30_000
     /// Kueue's longest pause before it admits a workload again, by default, and some time for the pods.
     private static let requeueMillis: Int64 = 3_900_000
     /// How long a gang has to take its nodes after the last one has joined.
@@ -78,6 +81,9 @@ struct Holds: Sendable {
         default: return self.crashed.endRestart(of: gang)
         }
         guard self.crashed.noteLoss(of: pod.state, from: gang, owner: owner, now) else { return }
+        if view.groups[gang]?.hasSeparateJobs == true {
+            self.crashed.expect(view.gangs.groups(of: gang).count, in: gang)
+        }
         let memberCount = view.gangs.groups(of: gang).reduce(1) { max($0, $1.minMember) }
         let backOff = pod.state.jobRetries.map { $0.waitSeconds(afterLosing: $0.index == nil ? memberCount : 1) } ?? 0
         self.noteLoss(of: pod, from: gang, view.now + Int64(backOff) * 1000)
@@ -86,8 +92,13 @@ struct Holds: Sendable {
     }
 
     mutating func noteEviction(from gang: PodGroupKey) {
-        if self.moveStages[gang] == .runs { self.moveStages[gang] = .stops(owner: nil) }
+        if [.runs, .exits].contains(self.moveStages[gang]) { self.moveStages[gang] = .stops(owner: nil) }
     }
+
+    mutating func noteStop(in gang: PodGroupKey) { if self.awaitsMove(of: gang) { self.moveStages[gang] = .exits } }
+
+    /// Whether places are kept for the gang, and none of its members has stopped since.
+    func awaitsMove(of gang: PodGroupKey) -> Bool { self.moveStages[gang] == .runs }
 
     /// Ends what is kept after a crash or for a move of the gangs of these owners.
     ///
@@ -255,6 +266,12 @@ struct Holds: Sendable {
                     ? $0 : Successor(pod: $0.pod, node: $0.node, end: view.now + 2 * Self.successorMillis)
             }
         }
+        for case (let gang, .exits) in self.moveStages where view.groups[gang] == nil {
+            let standIn: StandIn = StandIn(for: .gang(gang), because: .moved)
+            self.successors[standIn] = self.successors[standIn]?.map {
+                Successor(pod: $0.pod, node: $0.node, end: min($0.end, view.now + Self.returnMillis))
+            }
+        }
         for (standIn, successors) in self.successors {
             let gang = standIn.workload.gang
             let left = self.isNeeded(standIn, for: successors, view) ? successors.filter { $0.end > view.now } : []
@@ -262,6 +279,8 @@ struct Holds: Sendable {
             self.successors[standIn] = left.isEmpty ? nil : left
         }
         for gang in self.moveStages.keys where self.successors[StandIn(for: .gang(gang), because: .moved)] == nil {
+            // Other members may have taken the places during the notice.
+            if view.boundMembers(of: gang).contains(where: { view.decisions.evictions[$0.key] != nil }) { continue }
             self.moveStages[gang] = nil
         }
         for (gang, restart) in self.restarts {
@@ -289,14 +308,10 @@ struct Holds: Sendable {
     private func isNeeded(_ standIn: StandIn, for successors: [Successor], _ view: ClusterView) -> Bool {
         guard let gang = standIn.workload.gang else { return standIn.cause != .lostMember }
         if standIn.cause == .requeued { return view.stayingMembers(of: gang).count < successors.count }
-        if standIn.cause == .moved { return self.moveStages[gang] != .runs || view.groups[gang] != nil }
-        if view.isBelowMinimum(gang) { return true }
+        if standIn.cause == .moved || view.isBelowMinimum(gang) { return true }
         guard self.crashed.restarting.contains(gang) else { return false }
-        // A failed Job is no part of its gang until the owner has created it again.
-        let lacksJob: Bool =
-            view.groups[gang]?.hasSeparateJobs == true
-            && successors.compactMap(\.pod.group).contains { view.groups[$0] == nil }
-        return lacksJob || view.stayingMembers(of: gang).allSatisfy { view.place(of: $0) == nil }
+        return self.crashed.lacksJob(gang, groupCount: view.gangs.groups(of: gang).count)
+            || view.stayingMembers(of: gang).allSatisfy { view.place(of: $0) == nil }
     }
 
     /// Call it after `review`.

@@ -74,7 +74,8 @@ struct Moves: Sendable {
             return true
         }
         // An elastic gang may have grown during the notice, even onto the places that were kept for its successors.
-        guard Set(pods.compactMap(view.gangs.gang)).allSatisfy({ view.holders(of: $0).isEmpty }) else { return false }
+        let whole: Set<PodGroupKey> = Set(pods.compactMap(view.gangs.gang)).filter(holds.awaitsMove)
+        guard whole.allSatisfy({ view.holders(of: $0).isEmpty }) else { return false }
         let destinations: [NodeName] = pods.compactMap { holds.destination(of: $0, in: view.gangs.gang(of: $0)) }
         // The successors of earlier turns use a service's quota for a moment.
         guard view.obstacle(onNodesOf: pods) == nil, view.quotasAllowSuccessors(of: pods.filter { $0.replica == nil }),
