@@ -59,7 +59,7 @@ extension StopCost {
         case .unknownOwner: "if it does and the program resumes, \(annotate) \(Self.checkpointLine)"
         case .noController: "run it as a Job with retries"
         case .noRetries:
-            "replace backoffLimit by \(Self.retryLines) in an Indexed Job, or raise it in another Job, or raise a JobSet's failurePolicy.maxRestarts"
+            "remove backoffLimit and use \(Self.retryLines) in an Indexed Job, or raise it in another Job, or raise a JobSet's failurePolicy.maxRestarts"
         case .ownerFails(_, let remedy): "set \(remedy)"
         }
     }
