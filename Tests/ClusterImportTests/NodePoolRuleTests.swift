@@ -134,14 +134,16 @@ struct NodePoolRuleTests {
         #expect(pool.provider?.nodeLifeSeconds == 604_800)
         #expect(pool.consolidation == .whenEmpty)
         #expect(pool.consolidateAfterSeconds == 5400)
-        #expect(pool.disruptionBudgets.map(\.limit) == [.percent(20), .count(0), .count(0), .count(0)])
+        #expect(pool.disruptionBudgets.map(\.limit) == [.percent(20), .count(0), .count(0), .count(0), .count(0)])
+        #expect(pool.disruptionBudgets[1].reasons == [.drifted])
         // 2 January 1970 was a Friday.
         let blocked = (0..<168).filter { hour in
             pool.disruptionBudgets.contains { $0.window?.contains(atSeconds: Int64(hour) * 3600) ?? false }
         }
         #expect(blocked == Array(42..<72))
         let never = try self.pool(self.objects(spec: "disruption: {consolidateAfter: Never},"))
-        #expect(never.disruptionBudgets == [NodeDisruptionBudget(limit: .count(0))])
+        #expect(never.disruptionBudgets.map(\.limit) == [.count(0)])
+        #expect(never.disruptionBudgets.map(\.reasons) == [[.empty, .underutilized]])
     }
 
     @Test("zones and their IDs come from the node class")

@@ -50,6 +50,16 @@ struct ScriptedCluster: LoopWorld {
             self.pools = [
                 CapacityWorld.pool(maxNodes: try line.integer("max") ?? 10, minNodes: try line.integer("min") ?? 0)
             ]
+            if let reason = try line.value("forbids").flatMap(NodeDisruptionBudget.Reason.init) {
+                self.pools[0].disruptionBudgets = [NodeDisruptionBudget(limit: .count(0))]
+                self.pools[0].disruptionBudgets[0].reasons = [reason]
+            }
+            if line.flag("small") {
+                let key = OfferingKey(instanceType: "box-1", zone: "a", capacityType: .onDemand)
+                self.pools[0].offerings.append(
+                    NodeOffering(
+                        pool: "gpus", key: key, pricePerHourMicroUSD: 200_000, template: .gpu("template", count: 1)))
+            }
             self.events.append(.poolsChanged(self.pools))
         case "node":
             let name = try line.name()
@@ -67,6 +77,16 @@ struct ScriptedCluster: LoopWorld {
             guard var node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
             node.healthFacts.reports = line.verb == "fault" ? [HealthReport(.fault, signal: "XID", text: "XID")] : []
             self.put(node)
+        case "drift":
+            guard var node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
+            node.labels[NodeState.driftLabel] = "true"
+            self.put(node)
+        case "ready":
+            guard var pod = self.pods[PodKey(namespace: "ml", name: try line.name())] else {
+                throw line.error("unknown pod")
+            }
+            pod.state.replica?.isReady = true
+            self.put(pod)
         case "lose": self.remove(MachineID(try line.name()))
         case "gang":
             let key = PodGroupKey(namespace: "ml", name: try line.name())
@@ -127,6 +147,7 @@ struct ScriptedCluster: LoopWorld {
             (state.stopCost, state.runTime.isService) = (StopCost(.replica), true)
             state.replica = Replica(service: service, isReady: state.node != nil)
         }
+        if line.flag("repeats") { state.stopCost = StopCost(.noCheckpoints) }
         if line.flag("bare") { state.stopCost = StopCost(.noController) }
         (state.refusesDisruption, state.stopCost.hasConsent) = (line.flag("protected"), line.flag("consents"))
         if let queued = try line.integer("queued") { state.runTime.queuedSeconds = self.wallSeconds - Int64(queued) }

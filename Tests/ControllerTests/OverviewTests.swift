@@ -30,7 +30,7 @@ struct OverviewTests {
         arguments: [
             (Taint.interruptionKey, "60", "takes the machine back; pods must end by 1970-01-01T00:01:00Z"),
             (Taint.interruptionKey, "9223372036854775807", "being reclaimed: the cloud takes the machine back\n"),
-            (Taint.interruptionKey, "replaced-60", "being emptied: a cheaper node"),
+            (Taint.interruptionKey, "replaced-60", "being emptied: a new node"),
             (Taint.interruptionKey, "fault-60", "being emptied: the node reports a fault"),
             ("aws-node-termination-handler/spot-itn", "", "being reclaimed"),
             (Taint.emptying.key, "emptying", "being emptied: its pods fit"), ("other", "", "being removed"),

@@ -1,6 +1,17 @@
 import SchedulingModel
 
 extension PlanReport {
+    /// Names the drifted nodes, and what keeps the first of them. Needs `moveObstacles`.
+    package var driftWarnings: [PlanWarning] {
+        let nodes: [NodeName] = self.snapshot.nodes.filter(\.isDrifted).map(\.name)
+        guard !nodes.isEmpty else { return [] }
+        let obstacle: String? = self.moveLines { $0.node.flatMap(self.node)?.isDrifted == true }.last
+        let message: String =
+            "drifted, and not replaced yet: \(Self.list(ofNodes: nodes)). "
+            + (obstacle ?? "Berth first buys new nodes, if the limits and budgets of the pool allow that")
+        return [PlanWarning(code: "DriftedNodes", message: message, objects: nodes.map { "Node \($0)" })]
+    }
+
     /// Why the first of these pods that has an obstacle is not moved. Empty if none has one.
     func moveLines(of isMeant: (PodState) -> Bool) -> [String] {
         guard let pod = self.snapshot.pods.first(where: { self.moveObstacles[$0.key] != nil && isMeant($0) }),
@@ -26,6 +37,7 @@ extension MoveObstacle {
         case .protected(.budget): "its PodDisruptionBudget allows too few evictions"
         case .protected(.impliedBudget): "its service has too few other ready replicas"
         case .cannotLeave: "its affinity names its node, or its eviction was refused lately"
+        case .finishesFirst: "it has no checkpoints, so it may finish before its drifted node is replaced"
         case .keptNode: "a node of its workload has an annotation that forbids disruption"
         case .whenEmpty: "its pool scales down empty nodes only (consolidation: whenEmpty)"
         case .poolBudget: "a disruption budget of its pool allows too few nodes to be disrupted"

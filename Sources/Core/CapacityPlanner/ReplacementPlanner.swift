@@ -32,6 +32,8 @@ public struct ReplacementPlanner: Sendable {
         package var pods: [PodState]
         /// Further nodes to which the anchors among the pods may move.
         package var anchorNodes: Set<NodeName> = []
+        /// Whether the nodes are replaced even if that saves nothing.
+        package var isDrifted: Bool = false
 
         package init(
             bought: [(node: ConsolidationPlanner.OwnedNode, offering: NodeOffering)],
@@ -122,11 +124,11 @@ public struct ReplacementPlanner: Sendable {
                 )
                 let offer = Offer(offering: offering, count: count)
                 if count > available {
-                    if let part = self.part(of: workload, on: offering, of: pool, hours) {
+                    if !workload.isDrifted, let part = self.part(of: workload, on: offering, of: pool, hours) {
                         parts.append(part)
                     }
                 } else if short.isEmpty || count >= workload.bought.count,
-                    self.pays(offer, for: workload, hours)
+                    workload.isDrifted || self.pays(offer, for: workload, hours)
                 {
                     offers.append((offer, self.cost(offering, count: count) * Double(count)))
                 }

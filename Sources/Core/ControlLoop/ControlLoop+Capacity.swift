@@ -60,7 +60,7 @@ extension ControlLoop {
         self.recovery.stepDown()
         self.scaleDowns = ScaleDowns()
         self.moves.emptying = Consolidation()
-        self.moves.cheaperNodes = Replacements()
+        self.moves.replacements = Replacements()
         self.interruptions = Interruptions()
         self.taintWrites = TaintWrites()
         self.checkpointMarks = CheckpointMarks()
@@ -71,7 +71,7 @@ extension ControlLoop {
     func capacityCycleDeadlines(after time: Instant) -> [Instant] {
         let nodes =
             self.managesNodes
-            ? [self.purchasing.nextSurvey, self.moves.emptying.nextSurvey, self.moves.cheaperNodes.nextSurvey] : []
+            ? [self.purchasing.nextSurvey, self.moves.emptying.nextSurvey, self.moves.replacements.nextSurvey] : []
         return (nodes + [self.recovery.nextSurvey(after: time)]).compactMap(\.self)
     }
 

@@ -117,6 +117,7 @@ public struct NodeDisruptionBudget: Hashable, Sendable {
         case empty = "Empty"
         /// Its pods are moved.
         case underutilized = "Underutilized"
+        case drifted = "Drifted"
     }
 
     public init(limit: Limit, window: WeeklyWindow? = nil) {

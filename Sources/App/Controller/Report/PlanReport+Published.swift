@@ -45,8 +45,8 @@ extension PlanReport {
             && !published.snapshot.pods.contains { $0.node != nil && $0.stopCost.checkpointSeconds != nil }
         self.newNodes = published.newNodes
         self.atSeconds = published.wallSeconds
-        self.warnings = self.healthWarnings + self.nodeEndWarnings
         self.moveObstacles = published.moveObstacles
+        self.warnings = self.healthWarnings + self.nodeEndWarnings + self.driftWarnings
         self.keptNodes = published.keptNodes
         self.startingNodes = published.startingNodes
         self.unbound = published.unbound

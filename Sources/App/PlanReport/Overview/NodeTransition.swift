@@ -29,7 +29,7 @@ package struct NodeTransition: Hashable, Sendable {
         case .reclaimed: "the cloud takes the machine back"
         case .drained: "Karpenter drains the node"
         case .repaired: "the node reports a fault"
-        case .replaced: "a cheaper node is ready for its pods"
+        case .replaced: "a new node is ready for its pods"
         case .emptied: "its pods fit on other nodes at a lower price"
         case .removed: "no pod needs the node"
         }

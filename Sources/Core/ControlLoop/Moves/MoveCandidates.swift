@@ -9,6 +9,7 @@ struct MoveCandidates {
     private var ledger: EvictionLedger
     /// How many more nodes each pool with a disruption budget may lose.
     private var budgets: [String: Int]
+    private var driftBudgets: [String: Int]
     private(set) var going: Set<PodKey> = []
 
     init(_ view: ClusterView) {
@@ -16,6 +17,7 @@ struct MoveCandidates {
         self.ledger = view.ledger()
         let hasBudgets: Bool = view.templates.pools.contains { !$0.disruptionBudgets.isEmpty }
         self.budgets = hasBudgets ? view.scaleDownLimits(for: .underutilized).nodeBudgets : [:]
+        self.driftBudgets = hasBudgets ? view.scaleDownLimits(for: .drifted).nodeBudgets : [:]
     }
 
     /// Counts nodes whose pods another move will take away.
@@ -23,7 +25,10 @@ struct MoveCandidates {
         let pods: [PodState] = self.view.podsRestarting(on: nodes).filter { !self.view.isLeaving($0) }.map(\.state)
         self.ledger.spend(pods)
         self.going.formUnion(pods.map(\.key))
-        for pool in self.pools(ofOpen: nodes) { self.budgets[pool]? -= 1 }
+        for pool in self.pools(ofOpen: nodes) {
+            self.budgets[pool]? -= 1
+            self.driftBudgets[pool]? -= 1
+        }
     }
 
     /// - Parameter nodes: Those that count against their pools' budgets. By default, all nodes of the pods.
@@ -31,9 +36,9 @@ struct MoveCandidates {
         for kind in purpose.respects {
             let obstacle: MoveObstacle? =
                 switch kind {
-                case .protection: self.protection(of: pods)
+                case .protection: self.protection(of: pods, for: purpose)
                 case .keptNode: self.view.obstacle(onNodesOf: pods)
-                case .poolBudget: self.budgetsAllow(nodes ?? pods.compactMap(\.node)) ? nil : .poolBudget
+                case .poolBudget: self.budgetsAllow(nodes ?? pods.compactMap(\.node), for: purpose) ? nil : .poolBudget
                 case .quota: self.view.quotasAllowSuccessors(of: pods) ? nil : .quota
                 case .rest: self.rest(of: pods, for: purpose)
                 case .otherScheduler: pods.allSatisfy(self.placesSuccessor) ? nil : .otherScheduler
@@ -52,7 +57,8 @@ struct MoveCandidates {
             $0.node.map(bought.contains) == true && !$0.isDaemonOrStaticPod || MovesForGangs.resumes($0, self.view)
         }
         for pod in self.view.stayingPods(running.map(\.key).sorted()) {
-            let purpose: MovePurpose = pod.node.map(bought.contains) == true ? .cheaperNodes : .gang
+            let purpose: MovePurpose =
+                self.view.isOnDriftedNode(pod) ? .drift : pod.node.map(bought.contains) == true ? .cheaperNodes : .gang
             let workload: StandIn.Workload = StandIn.Workload(of: pod, self.view.gangs)
             // One member answers for a gang or a service, or the time would be quadratic.
             let obstacle: MoveObstacle? =
@@ -67,16 +73,18 @@ struct MoveCandidates {
         return obstacles
     }
 
-    private func protection(of pods: [PodState]) -> MoveObstacle? {
+    private func protection(of pods: [PodState], for purpose: MovePurpose) -> MoveObstacle? {
+        if purpose == .drift, pods.contains(where: { $0.stopCost.kind == .repeats }) { return .finishesFirst }
         if self.view.mayEvict(pods, for: .move, self.ledger, going: self.going) { return nil }
         if let protection = self.ledger.obstacle(to: pods, for: .move) { return .protected(protection) }
         return pods.allSatisfy { self.view.canMove($0.key) } ? .protected(.impliedBudget) : .cannotLeave
     }
 
-    private func budgetsAllow(_ nodes: [NodeName]) -> Bool {
-        self.budgets.isEmpty
+    private func budgetsAllow(_ nodes: [NodeName], for purpose: MovePurpose) -> Bool {
+        let budgets: [String: Int] = purpose == .drift ? self.driftBudgets : self.budgets
+        return budgets.isEmpty
             || Dictionary(grouping: self.pools(ofOpen: nodes)) { $0 }.allSatisfy {
-                $1.count <= self.budgets[$0] ?? .max
+                $1.count <= budgets[$0] ?? .max
             }
     }
 
@@ -99,10 +107,11 @@ struct MoveCandidates {
 
 extension ClusterView {
     func obstacle(onNodesOf pods: [PodState]) -> MoveObstacle? {
+        lazy var isDrifted: Bool = pods.contains(where: self.isOnDriftedNode)
         for node in pods.compactMap({ $0.node.flatMap { self.nodes[$0] } }) {
             if node.refusesDisruption { return .keptNode }
             guard let pool = self.claim(of: node)?.pool else { continue }
-            if self.templates.pool(named: pool)?.movesPods != true { return .whenEmpty }
+            if self.templates.pool(named: pool)?.movesPods != true, !isDrifted { return .whenEmpty }
         }
         return nil
     }

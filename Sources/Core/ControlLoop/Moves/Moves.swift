@@ -12,7 +12,7 @@ struct Moves: Sendable {
     var history: WorkHistory = WorkHistory()
     // The methods that remember their searches. `AnchorMoves` does not.
     var emptying: Consolidation = Consolidation()
-    var cheaperNodes: Replacements = Replacements()
+    var replacements: Replacements = Replacements()
     var forGangs: MovesForGangs = MovesForGangs()
     private var nextSweep: Instant = .min
 
@@ -46,7 +46,7 @@ struct Moves: Sendable {
                 holds.keep(move.places, forPodsEvictedAt: noticeEnd, view)
             }
             return evict { _ in .consolidated(node) }
-        case .cheaperNodes, .cheaperNodeAtLimit:
+        case .cheaperNodes, .cheaperNodeAtLimit, .drift:
             let replacement: Replacement = Replacement(
                 end: view.now + Replacement.millis, hasNewNodes: move.unplaced.isEmpty)
             for node in move.nodes { nodes.replace(node, replacement) }

@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// A node whose pods move to cheaper nodes, until its machine is deleted or its taint is removed.
+/// A node whose pods move to new nodes, until its machine is deleted or its taint is removed.
 struct Replacement: Hashable {
     /// The time in the node's taint.
     let end: Instant

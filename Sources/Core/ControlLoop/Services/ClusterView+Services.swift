@@ -89,10 +89,16 @@ extension ClusterView {
                 let budget =
                     budgets[replica.service] ?? self.impliedBudget(of: replica.service, staying: own, going: going)
                 budgets[replica.service] = budget
+                if budget.replicaCount <= 1, self.mayRestart(onlyReplica: pods) { return true }
                 // A PodDisruptionBudget does not know that the cloud is about to reclaim the other replicas, or that one still loads.
                 return pods.contains(where: ledger.hasBudget)
                     ? !budget.isLastOfSeveral(replica) && budget.loadingCount == 0 : budget.allows(replica)
             }
+    }
+
+    /// Whether its node has drifted.
+    private func mayRestart(onlyReplica pods: [PodState]) -> Bool {
+        pods.contains(where: self.isOnDriftedNode)
     }
 
     /// The ready replicas without consent whose services have no ready replica left after this take-back.

@@ -55,7 +55,7 @@ extension ControlLoop {
             if let proposal { self.accept(proposal) } else { isStale = true }
         }
         self.purchasing = memory.purchasing
-        self.moves.cheaperNodes = memory.moves.cheaperNodes
+        self.moves.replacements = memory.moves.replacements
         self.moves.emptying.adopt(memory.moves.emptying, isStale: isStale)
         self.recovery.adopt(memory.recovery)
         self.startTimeouts.adopt(memory.startTimeouts)

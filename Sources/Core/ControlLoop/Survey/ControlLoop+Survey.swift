@@ -150,7 +150,7 @@ private struct Draft {
         let isBuying = purchases?.purchases.isEmpty == false
         self.add(try self.loop.moves.emptying.survey(plan, snapshot, besides: reserved, isBuying: isBuying, self.view))
         self.add(
-            try self.loop.moves.cheaperNodes.survey(
+            try self.loop.moves.replacements.survey(
                 plan, snapshot, besides: reserved, isNews: isNews, self.view))
 
         var decision = outlook.decision(purchases, self.view)

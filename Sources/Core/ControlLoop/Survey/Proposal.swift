@@ -8,7 +8,7 @@ enum Proposal: Sendable {
     ///
     /// - Parameter minCount: With fewer machines the launch is useless.
     case buy(Purchase, minCount: Int)
-    /// Buys cheaper nodes, to which the pods of `node` and their gangs will move.
+    /// Buys new nodes, to which the pods of `node` and their gangs will move.
     case buyReplacement(of: NodeName, NodeOffering.ID, count: ClosedRange<Int>)
     /// Lets a launch go on that has not called the provider yet.
     ///

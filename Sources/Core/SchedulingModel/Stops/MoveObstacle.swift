@@ -7,6 +7,8 @@ package enum MoveObstacle: Hashable, Sendable {
     case protected(Protection)
     /// The pod's affinity names its node, or the API server has refused its eviction lately.
     case cannotLeave
+    /// The job has no checkpoints, so it may finish on its drifted node.
+    case finishesFirst
     /// The node has an annotation against disruption.
     case keptNode
     /// The node's pool scales down only empty nodes.
@@ -28,11 +30,12 @@ package enum MovePurpose: String, CaseIterable, Sendable {
     case cheaperNodeAtLimit
     case gang
     case offSpot
+    case drift
 
     /// The table of obstacles. `docs/reference/evictions.md` has the same, and a test compares them.
     package var respects: [MoveObstacle.Kind] {
         switch self {
-        case .emptying, .cheaperNodes: [.protection, .keptNode, .poolBudget, .quota, .rest]
+        case .emptying, .cheaperNodes, .drift: [.protection, .keptNode, .poolBudget, .quota, .rest]
         case .cheaperNodeAtLimit, .gang: MoveObstacle.Kind.allCases
         case .offSpot: [.protection, .keptNode, .poolBudget, .rest, .otherScheduler]
         }

@@ -32,7 +32,7 @@ extension PoolSettings {
             NodeDisruptionBudget.Reason.allCases.first { $0.rawValue.lowercased() == word.lowercased() }
         }
         if reasons.count == words.count { return Set(reasons) }
-        budget.report("reasons", expected: "a list of Empty and Underutilized")
+        budget.report("reasons", expected: "a list of Empty, Underutilized and Drifted")
         return nil
     }
 

@@ -36,23 +36,47 @@ extension ClusterView {
         return dear.sorted(by: <).map(\.1)
     }
 
-    /// The work that restarts with the node. The bought nodes with the capacity type of the most expensive one are
-    /// replaced, this node first. Nil if one of those must stay, or if something else already happens to the nodes.
+    /// The bought nodes to replace for drift, sorted. A replacement stays for `restMillis`, in case all new nodes drift.
+    var driftedNodes: [(name: NodeName, due: Instant)] {
+        self.launches.all.map(\.claim).flatMap { claim in
+            let bought: Instant = self.configuration.instant(at: WallTime(millis: claim.sinceMillis))
+            return claim.machines(.joined).compactMap(self.cluster.node(of:)).filter(\.isDrifted).map {
+                (name: $0.name, due: claim.replaces == nil ? Instant.min : bought + self.configuration.restMillis)
+            }
+        }.sorted { $0.name < $1.name }
+    }
+
+    func isOnDriftedNode(_ pod: PodState) -> Bool {
+        pod.node.flatMap { self.nodes[$0] }.map { $0.isDrifted && self.claim(of: $0) != nil } ?? false
+    }
+
+    /// The work that restarts with the node. If that node has drifted, the drifted nodes are replaced. Otherwise those
+    /// with the capacity type of the most expensive one are.
+    /// This node comes first. Nil if one of those must stay, or if something else already happens to the nodes.
     func workload(on first: NodeName) -> ReplacementPlanner.Workload? {
         let nodes = ([first] + self.nodesRestarting(with: first).filter { $0 != first }).compactMap { self.nodes[$0] }
         let claims = nodes.map(self.claim)
         let dearest = claims.compactMap(\.self).max { self.price(of: $0) < self.price(of: $1) }
         var workload = ReplacementPlanner.Workload(bought: [], pods: [])
+        workload.isDrifted = self.nodes[first]?.isDrifted == true
         for (node, claim) in zip(nodes, claims) {
             guard self.scaleDowns[node.name] == nil, self.interrupted.notices[node.name] == nil, node.slice == nil
             else {
                 return nil
             }
-            guard let claim, claim.offering.capacityType == dearest?.offering.capacityType else {
+            guard let claim,
+                workload.isDrifted ? node.isDrifted : claim.offering.capacityType == dearest?.offering.capacityType
+            else {
                 workload.staying[node.name] = node.zone
                 continue
             }
-            guard let offering = self.offering(of: claim) else { return nil }
+            // A node drifts if its pool no longer allows its type.
+            let former: NodeOffering? =
+                workload.isDrifted
+                ? NodeOffering(
+                    pool: claim.pool, key: claim.offering, pricePerHourMicroUSD: self.price(of: claim), template: node)
+                : nil
+            guard let offering = self.offering(of: claim) ?? former else { return nil }
             workload.bought.append((self.owned(node, by: claim), offering))
         }
         workload.pods = self.podsRestarting(on: workload.bought.map(\.node.name)).map(\.state)
@@ -68,8 +92,10 @@ extension ClusterView {
         }
         guard let oldest = starts.min(), let youngest = starts.max() else { return self.now }
         let minRunMillis = self.configuration.planner.queue.minRunSeconds.multipliedSaturated(by: 1000)
+        let quiet: Instant = max(
+            oldest + self.configuration.consolidateMillis, youngest + self.poolDelayMillis(of: node))
         return max(
-            oldest + self.configuration.consolidateMillis, youngest + max(minRunMillis, self.poolDelayMillis(of: node)),
+            self.nodes[node]?.isDrifted == true ? .min : quiet, youngest + minRunMillis,
             self.restEnd(of: pods, for: .cheaperNodes),
             self.replicas(among: pods).replicas.map(self.loadEnd).max() ?? .min)
     }
@@ -93,4 +119,6 @@ extension ClusterView {
 
 extension ReplacementPlanner.Workload {
     var nodes: [NodeName] { self.bought.map(\.node.name) }
+
+    var purpose: MovePurpose { self.isDrifted ? .drift : .cheaperNodes }
 }

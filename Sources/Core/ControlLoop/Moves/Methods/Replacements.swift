@@ -2,7 +2,7 @@ import CapacityPlanner
 import SchedulingCycle
 import SchedulingModel
 
-/// Finds cheaper nodes for running work, above all back on spot.
+/// Finds new nodes for running work: in place of drifted ones, or cheaper ones, above all back on spot.
 ///
 /// 1. Berth buys the new nodes in one launch, whose claim names one of the old nodes. `Holds` keeps them for the work.
 /// 2. When all have joined and the pods still fit, the move is proposed.
@@ -19,6 +19,8 @@ struct Replacements: Sendable {
     private static let trialsPerSurvey = 4
     /// How often a young workload is looked at, because its move pays more with its age.
     private static let lookMillis: Int64 = 300_000
+    /// How often drifted nodes are looked at.
+    private static let driftMillis: Int64 = 60_000
     /// The pause after a trial in which the pods did not fit.
     private static let pauseMillis: Int64 = 600_000
     /// When a move that interruptions make too expensive is looked at again. Their evidence then counts half.
@@ -58,7 +60,7 @@ struct Replacements: Sendable {
         let view = trials.view
         guard let new = view.readyNodes(of: claim),
             var workload = view.workload(replacedBy: claim), !Self.isBeingEvicted(workload, view),
-            MoveCandidates(view).obstacle(to: workload.pods, for: .cheaperNodes, leaving: workload.nodes) == nil
+            MoveCandidates(view).obstacle(to: workload.pods, for: workload.purpose, leaving: workload.nodes) == nil
         else { return nil }
         workload.anchorNodes = trials.anchorNodes(for: workload) ?? []
         guard
@@ -70,7 +72,7 @@ struct Replacements: Sendable {
                 view.now + (workload.anchorNodes.isEmpty ? view.configuration.restMillis : Self.pauseMillis)
             return nil
         }
-        return .move(Move(purpose: .cheaperNodes, places: places, nodes: workload.nodes))
+        return .move(Move(purpose: workload.purpose, places: places, nodes: workload.nodes))
     }
 
     private mutating func purchases(
@@ -90,7 +92,11 @@ struct Replacements: Sendable {
             }
         }
         expectMove(off: busy.union(view.scaleDowns.steps.keys.filter(view.scaleDowns.isReplaced)).sorted())
-        for first in view.nodesWithCheaperOfferings where !seen.contains(first) {
+        let drifted: [(name: NodeName, due: Instant)] = view.driftedNodes
+        // The end of an obstacle, such as a replica that gets ready, may start no cycle.
+        if !drifted.isEmpty { self.look(at: view.now + Self.driftMillis) }
+        let dear: [NodeName] = view.nodesWithCheaperOfferings.filter { view.nodes[$0]?.isDrifted == false }
+        for first in drifted.filter({ $0.due <= view.now }).map(\.name) + dear where !seen.contains(first) {
             let nodes = view.nodesRestarting(with: first)
             seen.formUnion(nodes)
             if self.worthRetrying.contains(first) { self.look(at: self.pauseEnds[first]) }
@@ -105,7 +111,7 @@ struct Replacements: Sendable {
             workload.pods = workload.pods.map(trials.planned)
             let offers = planner.offers(for: workload, pools: pools, leaving: leaving, atSeconds: view.wallSeconds)
             guard !offers.isEmpty else {
-                if candidates.going.isEmpty, leaving.values.allSatisfy({ $0 == 0 }),
+                if !workload.isDrifted, candidates.going.isEmpty, leaving.values.allSatisfy({ $0 == 0 }),
                     let move = try self.moveAtLimit(of: workload, pools, candidates, &trials)
                 {
                     return [.move(move)]
@@ -118,7 +124,7 @@ struct Replacements: Sendable {
                 if !view.launches.market.evidence.isEmpty { self.look(at: view.now + Self.fadeMillis) }
                 continue
             }
-            guard candidates.obstacle(to: workload.pods, for: .cheaperNodes, leaving: workload.nodes) == nil else {
+            guard candidates.obstacle(to: workload.pods, for: workload.purpose, leaving: workload.nodes) == nil else {
                 continue
             }
             if let others = trials.anchorNodes(for: workload) {

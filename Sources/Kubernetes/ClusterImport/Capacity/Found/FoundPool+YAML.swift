@@ -82,7 +82,8 @@ extension PoolSettings {
                     case .percent(let percent): "nodes: \(percent)%"
                     }
                 let reasons =
-                    budget.reasons.count == 1 ? ["reasons: \(YAMLScalar.list(budget.reasons.map(\.rawValue)))"] : []
+                    budget.reasons != Set(NodeDisruptionBudget.Reason.allCases)
+                    ? ["reasons: \(YAMLScalar.list(budget.reasons.map(\.rawValue).sorted()))"] : []
                 guard let window = budget.window else { return [nodes] + reasons }
                 let days = WeeklyWindow.Day.allCases.filter(window.days.contains).map(\.rawValue)
                 return [

@@ -9,13 +9,13 @@ enum NodePoolDisruption {
             if let seconds = DurationText.wholeSeconds(after) {
                 pool.settings.consolidateAfterSeconds = seconds
             } else {
-                pool.settings.disruptionBudgets.append(NodeDisruptionBudget(limit: .count(0)))
+                var never = NodeDisruptionBudget(limit: .count(0))
+                never.reasons = [.empty, .underutilized]
+                pool.settings.disruptionBudgets.append(never)
             }
         }
         for budget in KarpenterNodeClass.list(disruption?["budgets"]) {
             let reasons = KarpenterNodeClass.list(budget["reasons"]).compactMap(\.string)
-            // Berth does not replace drifted nodes.
-            guard reasons.isEmpty || reasons.contains(where: { $0 != "Drifted" }) else { continue }
             let limit = Self.limit(budget["nodes"])
             var windows: [WeeklyWindow?] = [nil]
             if let schedule = budget["schedule"]?.string {
@@ -24,9 +24,9 @@ enum NodePoolDisruption {
                 } else {
                     pool.notes.append("the budget with the schedule \(schedule) is applied at all times")
                 }
-            } else if limit == .count(0), !reasons.isEmpty, !reasons.contains("Empty") {
+            } else if limit == .count(0), reasons.contains("Underutilized"), !reasons.contains("Empty") {
                 pool.settings.consolidation = .whenEmpty
-                continue
+                guard reasons.contains("Drifted") else { continue }
             }
             pool.settings.disruptionBudgets += windows.map { window in
                 var budget = NodeDisruptionBudget(limit: limit, window: window)
