@@ -2,6 +2,7 @@ import CloudProviders
 import ClusterImport
 import CommandIO
 import Controller
+import FoundationEssentials
 import KubernetesClient
 import SchedulingModel
 import Services
@@ -12,6 +13,7 @@ final class ConfiguredBuying: Sendable {
     let providers: CurrentProviders
     let options: CapacityOptions
     private let client: KubernetesClient
+    private let fence: LeadershipFence
     /// The configuration from `berth.yaml`, without what the providers add. With `pools: auto`, it has the pools that
     /// were last discovered.
     private let written: Mutex<BerthConfiguration>
@@ -33,6 +35,7 @@ final class ConfiguredBuying: Sendable {
             journal.log(.warning, "purchases have no limit in dollars per hour; set capacity.maxUSDPerHour", [])
         }
         let fence = LeadershipFence()
+        self.fence = fence
         self.client = client.fenced(by: fence)
         self.written = Mutex(settings)
         let providers = await NodePoolProviders(settings, in: ProviderEnvironment(kubernetes: self.client))
@@ -67,6 +70,15 @@ final class ConfiguredBuying: Sendable {
         }
         let environment = ProviderEnvironment(kubernetes: self.client)
         self.providers.replace(by: await NodePoolProviders(settings, in: environment, keeping: self.providers.now))
+    }
+
+    /// Nil on a replica that does not lead.
+    func drift() async throws(NodePoolError) -> DriftLabels? {
+        guard self.fence.isOpen else { return nil }
+        let settings: BerthConfiguration = self.written.withLock { $0 }
+        return try await DriftLabels(
+            of: settings.pools, areDiscovered: settings.findsPools, client: self.client,
+            atSeconds: Int64(Date().timeIntervalSince1970))
     }
 
     func completing(last: BerthConfiguration) async -> (configuration: BerthConfiguration, problems: [String]) {
@@ -128,11 +140,15 @@ struct SupplyService: Service {
 
     func run() async throws {
         var known = self.settings
-        let usual = self.search == nil ? Self.priceInterval : Self.searchInterval
+        let mayDrift: Bool = known.pools.contains { if case .nodeClaims? = $0.provider { true } else { false } }
+        let usual = self.search == nil && !mayDrift ? Self.priceInterval : Self.searchInterval
         var retry = Self.retryInterval
         var hasProblems = self.buying.hadProblems
         while (try? await Task.sleep(for: hasProblems ? min(retry, usual) : usual)) != nil {
             retry = hasProblems ? min(retry * 2, usual) : Self.retryInterval
+            // Read first and written last, so that no replacement is bought by the NodePool's former rules.
+            var drift: DriftLabels?
+            do { drift = try await self.buying.drift() } catch { self.warn(ofDrift: error) }
             let pools = await self.search?.news()
             if hasProblems || pools != nil { await self.buying.use(pools) }
             let (completed, found) = await self.buying.completing(last: known)
@@ -147,6 +163,11 @@ struct SupplyService: Service {
                 }
             }
             known = completed
+            do { try await drift?.write() } catch { self.warn(ofDrift: error) }
         }
+    }
+
+    private func warn(ofDrift error: any Error) {
+        self.journal.log(.warning, "cannot label drifted nodes", [("error", "\(error)")])
     }
 }

@@ -209,4 +209,48 @@ struct NodeClaimProviderTests {
         }
         #expect(try await world.names(RecordedWorld.claims) == [])
     }
+
+    @Test("a claim has the annotations and the hash of its NodePool, and counts before the NodePool's status does")
+    func followsNodePool() async throws {
+        let world = try await self.world()
+        let provider = await world.provider(of: self.pool { ($0.nodePool, $0.checksNodePoolLimits) = ("gpu", true) })
+        try await world.client.create(
+            [
+                "apiVersion": "karpenter.sh/v1", "kind": "NodePool",
+                "metadata": ["name": "gpu", "annotations": ["karpenter.sh/nodepool-hash": "7"]],
+                "spec": ["limits": ["nodes": "1"], "template": ["metadata": ["annotations": ["owner": "ml"]]]],
+            ], in: ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodepools"))
+        await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request(1, token: "a")) }
+        await #expect(throws: NodePoolError(.quota)) { try await provider.grow(self.request(1, token: "b")) }
+        let claim = JSONTree(try #require(try await world.client.list(RecordedWorld.claims).objects.first).value)
+        let annotations = claim["metadata"]?["annotations"]
+        #expect(annotations?["owner"] == "ml" && annotations?["karpenter.sh/nodepool-hash"] == "7")
+    }
+
+    @Test("the label follows the claim's drift, and a user's label stays")
+    func drift() async throws {
+        let (world, pool) = (try await self.world(), self.pool { $0.nodePool = "gpu" })
+        let nodes = ResourcePath(apiVersion: "v1", plural: "nodes")
+        for (name, key) in [("bought", "team"), ("marked", NodeState.driftLabel)] {
+            let metadata: JSONTree = ["name": .string(name), "labels": .object([.init(key, "true")])]
+            try await world.client.create(["apiVersion": "v1", "kind": "Node", "metadata": metadata], in: nodes)
+        }
+        await #expect(throws: NodePoolError(.inProgress)) { try await world.provider(of: pool).grow(self.request(1)) }
+        var path = RecordedWorld.claims
+        path.name = "t-0"
+        for (reason, now, expected) in [
+            ("AMIDrift", Int64(100), ["marked"]), ("AMIDrift", 400, ["bought", "marked"]),
+            ("RequirementsDrifted", 700, ["marked"]),
+        ] {
+            let condition: JSONTree = [
+                "type": "Drifted", "status": "True", "reason": .string(reason),
+                "lastTransitionTime": "1970-01-01T00:00:00Z",
+            ]
+            try await world.client.patch(
+                path.subresource("status"), .merge, ["status": ["nodeName": "bought", "conditions": [condition]]])
+            try await DriftLabels(of: [pool], areDiscovered: false, client: world.client, atSeconds: now)?.write()
+            let labeled = try await world.client.list(nodes, ListSelection(labelSelector: NodeState.driftLabel))
+            #expect(labeled.objects.map(\.key.name) == expected)
+        }
+    }
 }

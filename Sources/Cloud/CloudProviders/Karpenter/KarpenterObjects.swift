@@ -63,20 +63,21 @@ struct KarpenterObjects: Sendable {
         }
     }
 
+    /// Nil if the NodePool does not exist or is being deleted.
+    func nodePool(_ name: String) async throws(NodePoolError) -> ManifestObject? {
+        do throws(KubernetesError) {
+            let path = ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodepools")
+            return try await self.client.list(path, ListSelection(fieldSelector: "metadata.name=\(name)")).objects
+                .first { $0.value["metadata"]?["deletionTimestamp"] == nil }
+        } catch { throw NodePoolError(error) }
+    }
+
     /// Why the NodePool does not allow these machines now; nil if it does. Karpenter checks its limits only for its own
     /// claims, and may have used them up since the pools were discovered.
     func refusal(
-        ofNodePool name: String, adding count: Int, _ machine: PoolSettings.MachineSetting?
+        of nodePool: ManifestObject, adding count: Int, _ machine: PoolSettings.MachineSetting?
     ) async throws(NodePoolError) -> String? {
-        let found: ManifestObject?
-        do throws(KubernetesError) {
-            let path = ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodepools")
-            found = try await self.client.list(path, ListSelection(fieldSelector: "metadata.name=\(name)")).objects
-                .first
-        } catch { throw NodePoolError(error) }
-        guard let pool = found?.value, pool["metadata"]?["deletionTimestamp"] == nil else {
-            return "NodePool \(name) does not exist or is being deleted"
-        }
+        let (name, pool) = (nodePool.key.name, nodePool.value)
         guard let limits = pool["spec"]?["limits"], limits.isObject else { return nil }
         func amount(_ value: JSONValue?) -> Double? {
             (value?.string ?? value?.integer.map(String.init)).flatMap { try? Quantity(parsing: $0) }?.approximateUnits
@@ -87,8 +88,11 @@ struct KarpenterObjects: Sendable {
             sizes["memory"] = Double(machine.memoryMiB) * 1_048_576
             sizes[machine.deviceResource.rawValue] = Double(machine.deviceCount)
         }
+        // The NodePool's status lacks the newest claims.
+        let claims: [MachineClaim] = try await self.claims(MachineClaim.nodePool, name).filter { !$0.isTerminating }
         for (key, value) in limits.members {
-            let used = amount(pool["status"]?["resources"]?[key]) ?? 0
+            let claimed: Double = claims.reduce(0) { $0 + (key == "nodes" ? 1 : amount($1.size?[key]) ?? 0) }
+            let used = max(claimed, amount(pool["status"]?["resources"]?[key]) ?? 0)
             if let limit = amount(value), used + Double(count) * sizes[key, default: 0] > limit {
                 return "\(count) more machines would exceed the limit of NodePool \(name) on \(key)"
             }

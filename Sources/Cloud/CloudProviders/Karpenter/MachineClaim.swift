@@ -11,6 +11,11 @@ struct MachineClaim {
     /// Set once the machine exists.
     let providerID: String?
     let isTerminating: Bool
+    let nodeName: String?
+    /// Nil unless the claim has the condition `Drifted`.
+    let drift: (reason: String, sinceSeconds: Int64?)?
+    /// What counts against its NodePool's limits: the machine's capacity, or the pods' requests until there is a machine.
+    let size: JSONValue?
     /// Why Karpenter could not launch the machine; nil if it has reported no failure.
     let failure: String?
     /// Whether the failure is a passing fault of the cloud's API, after which Karpenter tries again by itself.
@@ -48,6 +53,12 @@ struct MachineClaim {
         self.clientToken = metadata["labels"]?[LaunchLabels.launch]?.string
         self.providerID = object["status"]?["providerID"]?.string.flatMap { $0.isEmpty ? nil : $0 }
         self.isTerminating = metadata["deletionTimestamp"]?.string != nil
+        self.nodeName = object["status"]?["nodeName"]?.string
+        self.drift = object["status"]?["conditions"]?.elements
+            .first { $0["type"]?.string == "Drifted" && $0["status"]?.string == "True" }.map {
+                ($0["reason"]?.string ?? "", $0["lastTransitionTime"]?.string.flatMap(RFC3339.seconds))
+            }
+        self.size = object["status"]?["capacity"] ?? object["spec"]?["resources"]?["requests"]
         self.failure = Self.failure(object["status"])
         self.offering = Self.offering(metadata["labels"], object["spec"]?["requirements"])
     }
@@ -84,18 +95,17 @@ struct MachineClaim {
 extension ProviderSetting.NodeClaims {
     /// The NodeClaim object for one machine of exactly this offering.
     ///
-    /// - Parameter pool: Its labels and taints are copied to the node through the claim.
-    func object(_ name: String, _ request: LaunchRequest, of pool: PoolSettings) -> JSONTree {
+    /// - Parameters:
+    ///   - pool: Its labels and taints are copied to the node through the claim.
+    ///   - source: The NodePool, if the pool follows one.
+    func object(_ name: String, _ request: LaunchRequest, of pool: PoolSettings, source: JSONValue?) -> JSONTree {
         var labels = pool.labels.merging(request.labels) { $1 }
         labels[LaunchLabels.pool] = request.pool
         labels[LaunchLabels.launch] = request.clientToken
         var metadata: JSONTree = ["name": .string(name)]
         if let nodePool = self.nodePool {
             labels[MachineClaim.nodePool] = nodePool
-            // Karpenter removes empty nodes of its NodePools, but only Berth may scale down the nodes that it bought.
-            metadata["annotations"] = .object([
-                .init("karpenter.sh/do-not-disrupt", "true"), .init(DisruptionOwner.annotation, "true"),
-            ])
+            metadata["annotations"] = Self.annotations(from: source)
         }
         metadata["labels"] = .object(labels.sorted { $0.key < $1.key }.map { .init($0.key, .string($0.value)) })
         let requirements =
@@ -123,6 +133,22 @@ extension ProviderSetting.NodeClaims {
         if !pool.taints.isEmpty { spec["taints"] = .array(pool.taints.map(Self.json)) }
         if !self.startupTaints.isEmpty { spec["startupTaints"] = .array(self.startupTaints.map(Self.json)) }
         return ["apiVersion": "karpenter.sh/v1", "kind": "NodeClaim", "metadata": metadata, "spec": spec]
+    }
+
+    private static func annotations(from source: JSONValue?) -> JSONTree {
+        var annotations: [String: String] = [:]
+        if let written = source?["spec"]?["template"]?["metadata"]?["annotations"], written.isObject {
+            for (key, value) in written.members { annotations[key] = value.string }
+        }
+        // Without these, Karpenter does not notice that the NodePool's template has changed.
+        for key in ["karpenter.sh/nodepool-hash", "karpenter.sh/nodepool-hash-version"] {
+            annotations[key] = source?["metadata"]?["annotations"]?[key]?.string
+        }
+        // Karpenter removes empty nodes of its NodePools, but only Berth may scale down the nodes that it bought.
+        if annotations.updateValue("true", forKey: "karpenter.sh/do-not-disrupt") != "true" {
+            annotations[DisruptionOwner.annotation] = "true"
+        }
+        return .object(annotations.sorted { $0.key < $1.key }.map { .init($0.key, .string($0.value)) })
     }
 
     private static func json(_ requirement: Requirement) -> JSONTree {

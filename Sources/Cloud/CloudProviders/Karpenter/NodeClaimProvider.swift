@@ -91,20 +91,33 @@ public struct NodeClaimProvider: NodePoolProvider {
         if let refusal = try await self.objects.refusal(of: self.setting.nodeClass) {
             try await self.end(request, because: NodePoolError(.invalid, refusal))
         }
-        if self.setting.checksNodePoolLimits, let nodePool = self.setting.nodePool, names.count == request.count,
-            let refusal = try await self.objects.refusal(
-                ofNodePool: nodePool, adding: names.count, self.pool.machine(request.offering.instanceType))
-        {
-            try await self.end(request, because: NodePoolError(.quota, refusal))
-        }
+        let nodePool: ManifestObject? = try await self.nodePool(allowing: names.count, of: request)
         for name in names {
-            let claim = self.setting.object(name, request, of: self.pool)
+            let claim = self.setting.object(name, request, of: self.pool, source: nodePool?.value)
             do throws(NodePoolError) { try await self.objects.create(claim) } catch {
                 guard !error.isRetryable else { throw error }
                 try await self.end(request, because: error)
             }
             await self.memory.note([name], of: request.clientToken)
         }
+    }
+
+    /// The NodePool that the pool follows, if any. Ends a new launch that the NodePool does not allow.
+    private func nodePool(allowing count: Int, of request: LaunchRequest) async throws(NodePoolError) -> ManifestObject?
+    {
+        guard self.setting.checksNodePoolLimits, let name = self.setting.nodePool else { return nil }
+        let found: ManifestObject? = try await self.objects.nodePool(name)
+        guard count == request.count else { return found }
+        guard let found else {
+            try await self.end(
+                request, because: NodePoolError(.quota, "NodePool \(name) does not exist or is being deleted"))
+        }
+        if let refusal = try await self.objects.refusal(
+            of: found, adding: count, self.pool.machine(request.offering.instanceType))
+        {
+            try await self.end(request, because: NodePoolError(.quota, refusal))
+        }
+        return found
     }
 
     /// Deletes the launch's claims that have no machine, then throws `refusal` with the machines of the others. If a
