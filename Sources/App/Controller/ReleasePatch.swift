@@ -123,12 +123,13 @@ struct ReleasePatch {
 }
 
 extension Assignment {
-    /// The annotations that let a restarted process treat the pod as this one would.
+    /// The annotations that let Karpenter and a restarted process treat the pod as this one would.
     var marks: [(key: String, text: String)] {
         var marks = self.followsMove ? [(key: PlacementMarks.followsMove, text: "true")] : []
         if let until = self.borrowedUntilSeconds {
             marks.append((PlacementMarks.borrowedUntil, UTCCalendar.text(secondsSince1970: until)))
         }
+        if self.needsProtection { marks += DisruptionMarks.ofOwnedPod.map { ($0, "true") } }
         return marks
     }
 }

@@ -73,6 +73,8 @@ public struct Assignment: Hashable, Sendable {
     public var rank: Int?
     /// Whether the pod may be the successor of a pod that Berth has moved. The control loop sets this when it acts.
     package var followsMove = false
+    /// Whether Karpenter must be told to leave the pod alone, because it would evict a part of its gang.
+    package var needsProtection: Bool = false
     /// Whether the pod takes its owner above its guarantee, and may be stopped for that of another.
     package var isAboveGuarantee = false
     /// See `RunTime.borrowedUntilSeconds`.

@@ -14,8 +14,12 @@ package enum DisruptionMarks {
         return [DisruptionOwner.annotation] + (hasNodePool ? marks.prefix(1) : marks.suffix(1))
     }
 
+    /// The annotations with which Berth keeps Karpenter from evicting a pod. Berth itself may still move it.
+    package static let ofOwnedPod: [String] = [Self.doNotDisrupt, DisruptionOwner.annotation]
+
     static func protectPod(_ annotations: [String: String]) -> Bool {
-        self.says(annotations[self.doNotDisrupt]) || annotations[self.safeToEvict].flatMap(self.boolean) == false
+        self.says(annotations[self.doNotDisrupt]) && annotations[DisruptionOwner.annotation] != "true"
+            || annotations[self.safeToEvict].flatMap(self.boolean) == false
     }
 
     static func isSafeToEvict(_ annotations: [String: String], problems: inout [Problem]) -> Bool {
