@@ -41,3 +41,8 @@ extension NodePool {
         return node
     }
 }
+
+extension NodeOffering {
+    /// Whether the pod fits on an empty node of this offering.
+    package func runs(_ pod: PodState) -> Bool { CoverProblem.runs(pod, on: self.template) }
+}

@@ -21,8 +21,8 @@ package struct OnlyReplicaSaving {
         (self.snapshot, self.pools, self.anchors) = (snapshot, pools, anchors)
     }
 
-    /// In millionths of a dollar per hour: the node's price if its pods fit on another, or else what spot saves. 0 if no
-    /// pool has bought the node, or if it must stay for another reason.
+    /// In millionths of a dollar per hour: the node's price if its pods fit on another, or else what spot or a smaller type
+    /// saves. 0 if no pool has bought the node, or if it must stay for another reason.
     package mutating func perHour(leaving node: NodeState) -> Int64 {
         let pods = self.podsByNode[node.name] ?? []
         guard let pool = self.pools.first(where: { $0.name == node.labels[NodePool.label] }), pool.movesPods,
@@ -48,7 +48,14 @@ package struct OnlyReplicaSaving {
                 && ConsolidationPlanner.share(of: pods + (others[$0.name] ?? []), on: $0) <= 1
         }
         if fitsElsewhere { return own.pricePerHourMicroUSD }
-        let spot = alike.filter { !node.isSpot && $0.key.capacityType == .spot && suits($0.template) }
-        return spot.map { max(0, own.pricePerHourMicroUSD - $0.pricePerHourMicroUSD) }.max() ?? 0
+        let cheaper = pool.offerings.filter { offering in
+            let isBetter =
+                offering.key.instanceType == market.instanceType
+                ? !node.isSpot && offering.key.capacityType == .spot
+                : offering.pricePerHourMicroUSD < own.pricePerHourMicroUSD / 2
+                    && ConsolidationPlanner.share(of: pods, on: offering.template) <= 1
+            return isBetter && suits(offering.template)
+        }
+        return cheaper.map { max(0, own.pricePerHourMicroUSD - $0.pricePerHourMicroUSD) }.max() ?? 0
     }
 }

@@ -36,6 +36,7 @@ public struct ControlLoop: Sendable {
     var evictions = Evictions()
     var lostReplicas = LostReplicas()
     var spotAvoidance: SpotAvoidance
+    var oversizedNodes: OversizedNodes = OversizedNodes()
     var holds = Holds()
     var holdRecord: HoldRecord
     var lateMembers = LateMembers()

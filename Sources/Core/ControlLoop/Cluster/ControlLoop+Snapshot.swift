@@ -52,6 +52,10 @@ extension ControlLoop {
         facts.pods.formUnion(facts.delayedPods)
         facts.lostReplicas = self.lostReplicas.review(view)
         facts.pods.formUnion(facts.lostReplicas.keys)
+        if self.hasPools {
+            facts.avoidedNodes = self.oversizedNodes.review(self.kept.changedPods, lost: facts.lostReplicas, view)
+            facts.pods.formUnion(facts.avoidedNodes.keys)
+        }
         self.holds.review(view)
         (facts.standIns, facts.restartedGangs) = (self.holds.standIns(view), self.holds.restartedGangs)
         facts.pods.formUnion(facts.restartedGangs.keys.flatMap(view.stayingMembers).map(\.state.key))

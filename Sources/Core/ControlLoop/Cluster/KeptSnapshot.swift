@@ -72,6 +72,8 @@ struct DecidedFacts {
     var standIns: [PodKey: PodState] = [:]
     var restartedGangs: [PodGroupKey: Int64] = [:]
     var lostReplicas: [PodKey: Replica.Loss] = [:]
+    /// See `OversizedNodes`.
+    var avoidedNodes: [PodKey: [NodeName]] = [:]
     var probation = Probation()
     /// See `RefusalMemory.pausedControllers`.
     var pausedControllers: Set<ControllerKey> = []

@@ -70,6 +70,7 @@ struct PlannedCluster {
         }
         if state.node == nil, let loss = self.decided.lostReplicas[state.key] { state.replica?.loss = loss }
         if state.node == nil, self.spotAvoidance.pods.contains(state.key) { state.constraints.avoidsSpot = true }
+        if state.node == nil, let nodes = self.decided.avoidedNodes[state.key] { state = state.avoiding(nodes) }
         self.decided.probation.restrict(&state, in: self.view.groups)
         state.markRefused(ifAmong: self.decided.pausedControllers)
         return self.withPreemptionFacts(state, pod)

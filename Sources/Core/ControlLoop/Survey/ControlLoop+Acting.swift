@@ -11,12 +11,16 @@ extension ControlLoop {
         self.spreadWaits.note(capacity.tokens, view)
         let changed: Set<PodKey> = self.newNodeWaits.note(
             capacity, resuming: Set(self.partialGangs.holds.keys).union(restarted.keys), view)
-        for pod in changed.union(self.spotAvoidance.excuse(capacity.purchases?.unserved ?? [])) {
+        let (unserved, avoided) = (capacity.purchases?.unserved ?? [], self.kept.decided.avoidedNodes)
+        for pod in changed.union(
+            self.spotAvoidance.excuse(unserved) + self.oversizedNodes.excuse(unserved, avoiding: avoided))
+        {
             self.kept.noteChange(of: pod)
             self.outbox.requestCycle()
         }
         let plan: Plan = view.correctingReasons(
-            analysis.outcome.plan, pauses: self.startTimeouts.pauses(at: now), restarted: restarted,
+            OversizedNodes.explaining(analysis.outcome.plan, avoided), pauses: self.startTimeouts.pauses(at: now),
+            restarted: restarted,
             partialGangs: self.partialGangs)
         self.published = analysis.published(
             self.recovery.addingStuckPods(plan, analysis.snapshot, view), cycle: self.cycleCount, capacity,
