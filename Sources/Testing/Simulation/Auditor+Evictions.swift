@@ -75,6 +75,12 @@ extension Auditor {
         guard let replica = pod.state.replica, replica.isReady, world.store.minAvailable[replica.service.name] == nil,
             let workload = world.workloads.first(where: { $0.owns(pod.state.key) }), !workload.isDeleted
         else { return }
+        // An only replica without accelerators may restart, so that their machine can go.
+        let isAlone: Bool = !world.store.podsByKey.contains { $0.key != pod.state.key && workload.owns($0.key) }
+        switch reason {
+        case .consolidated, .replaced: if isAlone, workload.podCount == 1, !pod.state.usesDevices { return }
+        default: break
+        }
         let isServed = world.store.podsByKey.contains {
             $0.key != pod.state.key && $0.state.replica == replica && !$0.state.isTerminating
         }

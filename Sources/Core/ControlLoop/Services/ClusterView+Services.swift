@@ -1,3 +1,4 @@
+import CapacityPlanner
 import SchedulingModel
 
 /// The budget of a service that has no PodDisruptionBudget: a move may take a quarter of its replicas, at least one, and
@@ -96,9 +97,14 @@ extension ClusterView {
             }
     }
 
-    /// Whether its node has drifted.
+    /// Whether its node has drifted, or has accelerators that no pod needs.
     private func mayRestart(onlyReplica pods: [PodState]) -> Bool {
-        pods.contains(where: self.isOnDriftedNode)
+        if pods.contains(where: self.isOnDriftedNode) { return true }
+        return pods.allSatisfy { pod in
+            guard let node = pod.node.flatMap({ self.nodes[$0] }), self.claim(of: node) != nil else { return false }
+            return (!node.devicePools.isEmpty || node.claimableDevices != nil)
+                && !self.workPods(on: node.name).contains(where: \.state.justifiesAccelerators)
+        }
     }
 
     /// The ready replicas without consent whose services have no ready replica left after this take-back.
