@@ -1,11 +1,12 @@
 import SchedulingModel
 
-/// Counts each service's machines in each spot market, so that one shortage does not take all its replicas.
+/// Counts each service's machines in each spot market and zone, so that one shortage or outage does not take all its replicas.
 struct ServiceMarkets {
     /// Another market may cost this many times as much as the cheapest.
     private static let tolerance: Double = 1.05
 
     private var counts: [ServiceKey: [OfferingKey: Int]] = [:]
+    private var zoneCounts: [ServiceKey: [String: Int]] = [:]
 
     /// - Complexity: Linear in the snapshot's pods, unless none of `pods` serves.
     init(of pods: [PodState], in snapshot: @autoclosure () -> ClusterSnapshot) {
@@ -15,10 +16,11 @@ struct ServiceMarkets {
         var nodes: [ServiceKey: Set<Int>] = [:]
         for pod in snapshot.pods where !pod.isTerminating {
             guard let service = pod.replica?.service, services.contains(service),
-                let node = pod.node.flatMap(snapshot.nodeIndex), snapshot.nodes[node].isSpot,
+                let node = pod.node.flatMap(snapshot.nodeIndex),
                 nodes[service, default: []].insert(node).inserted, let market = snapshot.nodes[node].spotMarket
             else { continue }
-            self.counts[service, default: [:]][market, default: 0] += 1
+            self.zoneCounts[service, default: [:]][market.zone, default: 0] += 1
+            if snapshot.nodes[node].isSpot { self.counts[service, default: [:]][market, default: 0] += 1 }
         }
     }
 
@@ -31,7 +33,10 @@ struct ServiceMarkets {
         func cost(_ offering: NodeOffering) -> Double {
             interruptions.expectedCostPerHour(offering, count: 1, together: false)
         }
-        return best.key.capacityType == .spot && other.key.capacityType == .spot && other.pool == best.pool
+        let isAlike: Bool =
+            best.key.capacityType == .spot
+            || best.key.capacityType == .onDemand && other.key.instanceType == best.key.instanceType
+        return isAlike && other.key.capacityType == best.key.capacityType && other.pool == best.pool
             && cost(other) <= cost(best) * Self.tolerance
             && best.template.allocatable.entries.allSatisfy { $0.amount <= other.template.allocatable[$0.name] }
             && pods.allSatisfy { pod in
@@ -41,14 +46,23 @@ struct ServiceMarkets {
             }
     }
 
-    /// Adds machines to the market in which these services have the fewest. Ties go to the first.
+    /// Adds machines to the market in which these services have the fewest. Ties go to the zone with the fewest, and then
+    /// to the first.
     ///
     /// - Returns: The position of that market.
     /// - Precondition: There is a market.
     mutating func add(_ count: Int = 1, toOneOf markets: [OfferingKey], for services: Set<ServiceKey>) -> Int {
-        let sums = markets.map { market in services.reduce(0) { $0 + (self.counts[$1]?[market] ?? 0) } }
+        let sums = markets.map { market -> (Int, Int) in
+            (
+                services.reduce(0) { $0 + (self.counts[$1]?[market] ?? 0) },
+                services.reduce(0) { $0 + (self.zoneCounts[$1]?[market.zone] ?? 0) }
+            )
+        }
         let best = sums.indices.min { sums[$0] < sums[$1] } ?? 0
-        for service in services { self.counts[service, default: [:]][markets[best], default: 0] += count }
+        for service in services {
+            self.counts[service, default: [:]][markets[best], default: 0] += count
+            self.zoneCounts[service, default: [:]][markets[best].zone, default: 0] += count
+        }
         return best
     }
 
