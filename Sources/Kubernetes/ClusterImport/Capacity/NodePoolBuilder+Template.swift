@@ -58,7 +58,14 @@ extension NodePoolBuilder {
             labels.merge(Self.managedLabels(machine, capacityType)) { $1 }
         }
         switch settings.provider {
-        case .eksNodegroups: labels["eks.amazonaws.com/capacityType"] = Self.nodegroupTerms(capacityType)
+        case .eksNodegroups(_, let groups):
+            labels["eks.amazonaws.com/capacityType"] = Self.nodegroupTerms(capacityType)
+            labels["eks.amazonaws.com/nodegroup"] =
+                groups.first {
+                    ($0.instanceType ?? machine.name, $0.zone ?? zone, $0.capacityType ?? capacityType) == (
+                        machine.name, zone, capacityType
+                    )
+                }?.name
         case .nodeClaims(let claims):
             labels.merge(machine.karpenterLabels(of: claims)) { $1 }
             labels["karpenter.sh/capacity-type"] = capacityType.rawValue
