@@ -117,7 +117,8 @@ public struct ReplacementPlanner: Sendable {
         for pool in pools where pool.priority >= least && short.allSatisfy({ $0.name == pool.name }) {
             for offering in pool.offerings
             where !offering.isBlocked && offering.template.slice == nil && offering.endSeconds ?? .max > end
-                && zones.isSubset(of: [offering.key.zone]) && !(avoidsSpot && offering.key.capacityType == .spot)
+                && (zones.isSubset(of: [offering.key.zone]) || workload.isDrifted && zones.contains(offering.key.zone))
+                && !(avoidsSpot && offering.key.capacityType == .spot)
             {
                 let (count, available) = (
                     Self.count(of: offering, for: workload), min(pool.headroom, pool.availableCount(of: offering))

@@ -77,10 +77,7 @@ extension Auditor {
         else { return }
         // An only replica without accelerators may restart, so that their machine can go.
         let isAlone: Bool = !world.store.podsByKey.contains { $0.key != pod.state.key && workload.owns($0.key) }
-        switch reason {
-        case .consolidated, .replaced: if isAlone, workload.podCount == 1, !pod.state.usesDevices { return }
-        default: break
-        }
+        if case .consolidated = reason, isAlone, workload.podCount == 1, !pod.state.usesDevices { return }
         let isServed = world.store.podsByKey.contains {
             $0.key != pod.state.key && $0.state.replica == replica && !$0.state.isTerminating
         }

@@ -37,7 +37,7 @@ struct MoveCandidates {
             let obstacle: MoveObstacle? =
                 switch kind {
                 case .protection: self.protection(of: pods, for: purpose)
-                case .keptNode: self.view.obstacle(onNodesOf: pods)
+                case .keptNode: self.view.obstacle(onNodesOf: pods, allowsDrift: purpose == .drift)
                 case .poolBudget: self.budgetsAllow(nodes ?? pods.compactMap(\.node), for: purpose) ? nil : .poolBudget
                 case .quota: self.view.quotasAllowSuccessors(of: pods) ? nil : .quota
                 case .rest: self.rest(of: pods, for: purpose)
@@ -75,7 +75,7 @@ struct MoveCandidates {
 
     private func protection(of pods: [PodState], for purpose: MovePurpose) -> MoveObstacle? {
         if purpose == .drift, pods.contains(where: { $0.stopCost.kind == .repeats }) { return .finishesFirst }
-        if self.view.mayEvict(pods, for: .move, self.ledger, going: self.going) { return nil }
+        if self.view.mayEvict(pods, for: .move, self.ledger, going: self.going, purpose: purpose) { return nil }
         if let protection = self.ledger.obstacle(to: pods, for: .move) { return .protected(protection) }
         return pods.allSatisfy { self.view.canMove($0.key) } ? .protected(.impliedBudget) : .cannotLeave
     }
@@ -106,8 +106,8 @@ struct MoveCandidates {
 }
 
 extension ClusterView {
-    func obstacle(onNodesOf pods: [PodState]) -> MoveObstacle? {
-        lazy var isDrifted: Bool = pods.contains(where: self.isOnDriftedNode)
+    func obstacle(onNodesOf pods: [PodState], allowsDrift: Bool = true) -> MoveObstacle? {
+        lazy var isDrifted: Bool = allowsDrift && pods.contains(where: self.isOnDriftedNode)
         for node in pods.compactMap({ $0.node.flatMap { self.nodes[$0] } }) {
             if node.refusesDisruption { return .keptNode }
             guard let pool = self.claim(of: node)?.pool else { continue }

@@ -79,7 +79,9 @@ extension ClusterView {
     }
 
     /// Whether the budgets allow a move to begin. The pods of jobs go together; each replica only needs a turn of its own.
-    func budgetsAllowMove(of pods: [PodState], _ ledger: EvictionLedger, going: Set<PodKey>) -> Bool {
+    func budgetsAllowMove(
+        of pods: [PodState], _ ledger: EvictionLedger, going: Set<PodKey>, for purpose: MovePurpose?
+    ) -> Bool {
         let (replicas, others) = self.replicas(among: pods)
         lazy var own = Set(pods.map(\.key))
         var budgets: [ServiceKey: ImpliedBudget] = [:]
@@ -90,16 +92,17 @@ extension ClusterView {
                 let budget =
                     budgets[replica.service] ?? self.impliedBudget(of: replica.service, staying: own, going: going)
                 budgets[replica.service] = budget
-                if budget.replicaCount <= 1, self.mayRestart(onlyReplica: pods) { return true }
+                if budget.replicaCount <= 1, self.mayRestart(onlyReplica: pods, for: purpose) { return true }
                 // A PodDisruptionBudget does not know that the cloud is about to reclaim the other replicas, or that one still loads.
                 return pods.contains(where: ledger.hasBudget)
                     ? !budget.isLastOfSeveral(replica) && budget.loadingCount == 0 : budget.allows(replica)
             }
     }
 
-    /// Whether its node has drifted, or has accelerators that no pod needs.
-    private func mayRestart(onlyReplica pods: [PodState]) -> Bool {
-        if pods.contains(where: self.isOnDriftedNode) { return true }
+    /// It may leave a drifted node, and free a node with accelerators that no pod needs.
+    private func mayRestart(onlyReplica pods: [PodState], for purpose: MovePurpose?) -> Bool {
+        if purpose ?? .drift == .drift, pods.contains(where: self.isOnDriftedNode) { return true }
+        guard purpose ?? .emptying == .emptying else { return false }
         return pods.allSatisfy { pod in
             guard let node = pod.node.flatMap({ self.nodes[$0] }), self.claim(of: node) != nil else { return false }
             return (!node.devicePools.isEmpty || node.claimableDevices != nil)

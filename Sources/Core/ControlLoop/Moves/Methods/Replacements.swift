@@ -138,7 +138,8 @@ struct Replacements: Sendable {
                 break
             }
             trialCount += 1
-            guard try !trials.fitsWithoutAccelerators(workload),
+            let isEmptied: Bool = workload.isDrifted ? false : try trials.fitsWithoutAccelerators(workload)
+            guard !isEmptied,
                 let offer = try planner.firstThatFits(offers, workload, in: trials.settled(), pools: pools),
                 let pool = pools.firstIndex(where: { $0.name == offer.offering.pool })
             else {
