@@ -324,6 +324,7 @@ package struct PlanRun: Sendable {
         let foreign: [ObservedPod]
         /// The pods for which the controller can buy nothing else. It does not know the pools that a plan finds.
         var allowedOnSpot: Set<PodKey>
+        var allowedOnLargeNodes: Set<PodKey> = []
     }
 
     /// Runs one cycle of the controller's loop as a leader, without performing its actions.
@@ -341,6 +342,7 @@ package struct PlanRun: Sendable {
         configuration.foreignPods = Set(facts.foreign.map(\.state.key))
         configuration.extenderPods = Set(facts.foreign.filter(\.asksExtender).map(\.state.key))
         configuration.podsAllowedOnSpot = facts.allowedOnSpot
+        configuration.podsAllowedOnLargeNodes = facts.allowedOnLargeNodes
         configuration.leavesPodsToAutoscaler = false
         // The workload to explain may be the last of a long backlog.
         if self.request.explain != nil { configuration.planner.fixStepLimit = .max }
@@ -367,10 +369,13 @@ package struct PlanRun: Sendable {
         guard published.purchaseViolations.isEmpty else {
             throw RefusedPlan(plan: published.plan, violations: published.purchaseViolations)
         }
-        // The controller would offer spot nodes in its next cycle to the pods for which it can buy no others.
-        if !loop.podsAllowedOnSpot.isSubset(of: facts.allowedOnSpot) {
+        // The controller would offer these nodes in its next cycle to the pods for which it can buy no others.
+        if !loop.podsAllowedOnSpot.isSubset(of: facts.allowedOnSpot)
+            || !loop.podsAllowedOnLargeNodes.isSubset(of: facts.allowedOnLargeNodes)
+        {
             var facts = facts
             facts.allowedOnSpot.formUnion(loop.podsAllowedOnSpot)
+            facts.allowedOnLargeNodes.formUnion(loop.podsAllowedOnLargeNodes)
             return try self.oneTick(snapshot, pools, claims, settings, facts)
         }
         // The controller would reserve no nodes in its next cycle for the pods that it buys nodes for.

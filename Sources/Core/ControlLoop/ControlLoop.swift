@@ -36,7 +36,7 @@ public struct ControlLoop: Sendable {
     var evictions = Evictions()
     var lostReplicas = LostReplicas()
     var spotAvoidance: SpotAvoidance
-    var oversizedNodes: OversizedNodes = OversizedNodes()
+    var oversizedNodes: OversizedNodes
     var holds = Holds()
     var holdRecord: HoldRecord
     var lateMembers = LateMembers()
@@ -78,6 +78,7 @@ public struct ControlLoop: Sendable {
         self.placer = Placer(configuration: configuration.planner)
         self.decisions = PodDecisions(configuration)
         self.spotAvoidance = SpotAvoidance(excusing: configuration.podsAllowedOnSpot)
+        self.oversizedNodes = OversizedNodes(excusing: configuration.podsAllowedOnLargeNodes)
         self.holdRecord = HoldRecord(configuration)
         self.bookings = Bookings(times: configuration.bookingTimes)
         self.launches = NodeLaunches(configuration)

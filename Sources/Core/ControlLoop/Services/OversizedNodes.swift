@@ -7,7 +7,9 @@ struct OversizedNodes: Sendable {
     /// The waiting notebooks and only replicas that Berth places itself.
     private var waiting: Set<PodKey> = []
     /// Pods for which nothing can be bought after all.
-    private var excused: Set<PodKey> = []
+    private(set) var excused: Set<PodKey>
+
+    init(excusing excused: Set<PodKey>) { self.excused = excused }
 
     /// The nodes that each pod avoids.
     ///
@@ -18,8 +20,9 @@ struct OversizedNodes: Sendable {
     ) -> [PodKey: [NodeName]] {
         let endless: [PodState] = self.waiting.union(changed).compactMap { key in
             guard let pod = view.pods[key], pod.state.node == nil, pod.state.runsForGood, pod.state.usesDevices,
-                pod.state.group == nil, pod.mechanism != .scheduler,
-                view.now < Self.created(pod.state, view) + view.configuration.joinMillis
+                pod.state.group == nil,
+                view.configuration.foreignPods?.contains(key) == false || pod.mechanism != .scheduler,
+                view.wallSeconds - view.configuration.joinMillis / 1000 < Self.creationSeconds(of: pod.state, view)
             else { return nil }
             return pod.state
         }
@@ -36,7 +39,8 @@ struct OversizedNodes: Sendable {
         return prices.reduce(into: [:]) { avoided, entry in
             // A newer machine may have been bought for the pod.
             let nodes: [NodeName] = empty.filter {
-                sum < view.price(of: $0.claim) / 2 && $0.claim.sinceMillis / 1000 < entry.pod.creationSeconds
+                sum < view.price(of: $0.claim) / 2
+                    && $0.claim.sinceMillis / 1000 < Self.creationSeconds(of: entry.pod, view)
             }.map(\.node)
             avoided[entry.pod.key] = nodes.isEmpty ? nil : nodes
         }
@@ -49,19 +53,22 @@ struct OversizedNodes: Sendable {
 
     /// The planner takes the avoided nodes for the pod's own affinity.
     static func explaining(_ plan: Plan, _ avoided: [PodKey: [NodeName]]) -> Plan {
+        guard !avoided.isEmpty else { return plan }
         var plan: Plan = plan
+        plan.queue.removeAll { $0.pods.contains { avoided[$0] != nil } }
         for (index, pending) in plan.pending.enumerated() where pending.reason.isForLackOfNodes {
             guard let node = avoided[pending.pod]?.first else { continue }
             let detail: String =
-                "it would keep the empty node \(node) for good, and a machine that fits costs less than half"
+                "the empty node \(node) is too large to keep for it; a smaller machine costs less than half as much"
             plan.pending[index] = PendingPod(
                 pod: pending.pod, group: nil, reason: .unsuitableGPUs, evidence: Evidence(detail: detail))
         }
         return plan
     }
 
-    private static func created(_ pod: PodState, _ view: ClusterView) -> Instant {
-        view.configuration.instant(at: WallTime(seconds: pod.creationSeconds))
+    /// A pod that is only planned would be created now.
+    private static func creationSeconds(of pod: PodState, _ view: ClusterView) -> Int64 {
+        pod.creationSeconds > 0 ? pod.creationSeconds : view.wallSeconds
     }
 
     /// The bought nodes without work that no minimum keeps and no move has bought, sorted.

@@ -28,6 +28,9 @@ extension ControlLoop: PodLocations {
     /// See `SpotAvoidance.excused`.
     package var podsAllowedOnSpot: Set<PodKey> { self.spotAvoidance.excused }
 
+    /// See `OversizedNodes.excused`.
+    package var podsAllowedOnLargeNodes: Set<PodKey> { self.oversizedNodes.excused }
+
     /// Whether any pool is configured to buy nodes from.
     package var hasPools: Bool { !self.templates.pools.isEmpty }
 
