@@ -1,15 +1,19 @@
 import SchedulingModel
 
 extension PlanReport {
+    static let driftWarning: String = "DriftedNodes"
+
     /// Names the drifted nodes, and what keeps the first of them. Needs `moveObstacles`.
     package var driftWarnings: [PlanWarning] {
-        let nodes: [NodeName] = self.snapshot.nodes.filter(\.isDrifted).map(\.name)
+        let nodes: [NodeName] = self.snapshot.nodes.filter { $0.isDrifted && $0.labels[NodePool.label] != nil }.map(
+            \.name)
         guard !nodes.isEmpty else { return [] }
         let obstacle: String? = self.moveLines { $0.node.flatMap(self.node)?.isDrifted == true }.last
         let message: String =
             "drifted, and not replaced yet: \(Self.list(ofNodes: nodes)). "
-            + (obstacle ?? "Berth first buys new nodes, if the limits and budgets of the pool allow that")
-        return [PlanWarning(code: "DriftedNodes", message: message, objects: nodes.map { "Node \($0)" })]
+            + (obstacle
+                ?? "Berth first buys new nodes, within the pool's limits; a node that replaced another stays for four hours")
+        return [PlanWarning(code: Self.driftWarning, message: message, objects: nodes.map { "Node \($0)" })]
     }
 
     /// Why the first of these pods that has an obstacle is not moved. Empty if none has one.

@@ -95,7 +95,7 @@ extension EvictionReason {
             "its namespace holds more GPUs than its guarantee, and namespace \(holder.namespace) needs its own back"
         case .interrupted(let node): cause(node)
         case .consolidated(let node): "node \(node) is scaled down: its pods fit on other nodes at a lower price"
-        case .replaced(let node): "node \(node) is replaced by a cheaper or newer one"
+        case .replaced(let node): "node \(node) is replaced, to save money or because it has drifted"
         case .leavesSpot(let node):
             "the cloud reclaims spot machines like node \(node), so one replica of the service moves off spot"
         case .moved(let gang):
