@@ -82,6 +82,8 @@ struct TeamWorldTests {
         #expect(finding?.contains("loses its room") == planted.map { _ in true }, "\(finding ?? "")")
     }
 
-    @Test("a replica is not refused and nominated in turns", .allSeedsOnly)
-    func steadyNomination() { #expect(ChaosRun.run(seed: 1_798_757_740_031).finding == nil) }
+    @Test(
+        "no nomination alternates, and no futile move sets a timer", .allSeedsOnly,
+        arguments: [UInt64(1_798_757_740_031), 1_798_766_069_080])
+    func settles(seed: UInt64) { #expect(ChaosRun.run(seed: seed).finding == nil) }
 }

@@ -52,9 +52,10 @@ extension Consolidation {
     func movableTimes(_ candidates: [ConsolidationPlanner.OwnedNode], _ view: ClusterView) -> [Instant] {
         candidates.map { node in
             let since = self.state.occupancy[node.name]?.sinceMillis ?? .max
-            return max(
-                since + view.consolidateMillis(of: node.name),
-                view.restEnd(of: view.workPods(on: node.name).map(\.state), for: .emptying))
+            let restEnd: Instant = view.restEnd(of: view.workPods(on: node.name).map(\.state), for: .emptying)
+            // A longer pause follows a move that saved nothing. In an unchanged cluster it would fail again.
+            guard restEnd <= view.now + 2 * view.configuration.restMillis else { return .max }
+            return max(since + view.consolidateMillis(of: node.name), restEnd)
         }
     }
 }
