@@ -80,7 +80,11 @@ extension ControlLoop {
     ///
     /// - Parameter delayed: Assignments that are not carried out yet, and whose nodes are kept.
     private mutating func preempt(_ plan: Plan, delayed: [Assignment], _ now: Instant) {
-        guard self.configuration.writesNominations else { return }
+        // Most plans nominate nothing, and each call below copies the loop.
+        let isIdle: Bool =
+            plan.reservations.isEmpty && delayed.isEmpty && self.holds.nominations.nodes.isEmpty
+            && self.cluster.nominees.isEmpty && !self.configuration.nominatesPlannedPods
+        guard self.configuration.writesNominations, !isIdle else { return }
         // The closure would copy the whole loop.
         let own: [Preemption] = plan.preemptions.isEmpty ? [] : plan.preemptions.filter(self.isCarriedOutByBerth)
         let (bindings, reserved) = self.admitBorrowers(

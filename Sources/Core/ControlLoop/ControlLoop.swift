@@ -63,7 +63,7 @@ public struct ControlLoop: Sendable {
     var cycleCount: UInt64 = 0
     var kept = KeptSnapshot()
     /// The planner's indexed form of the cluster of the last plan. The search for moves and the next cycle reuse it.
-    var compiled = CompiledCluster()
+    @Indirect var compiled = CompiledCluster()
     /// If the loop `worksInBackground`, its cycles use these three, and only the copy for an analysis fills `compiled`.
     var placer: Placer
     var analyses = Analyses()

@@ -14,7 +14,7 @@ struct Analyses: Sendable {
     private var published = Counts()
     private var awaited: (number: UInt64, counts: Counts)?
     private var requestCount: UInt64 = 0
-    private var received: Analysis?
+    @Indirect private var received: Analysis?
 
     /// Whether more has happened since the last request than pods that came, got their nodes and went.
     private(set) var isPressing = true
