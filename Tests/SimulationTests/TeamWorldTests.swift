@@ -83,7 +83,7 @@ struct TeamWorldTests {
     }
 
     @Test(
-        "no nomination alternates, and no futile move sets a timer", .allSeedsOnly,
-        arguments: [UInt64(1_798_757_740_031), 1_798_766_069_080])
-    func settles(seed: UInt64) { #expect(ChaosRun.run(seed: seed).finding == nil) }
+        "seeds that once failed: an alternating nomination, the timer of a futile move, a lost device", .allSeedsOnly,
+        arguments: [UInt64(1_798_757_740_031), 1_798_766_069_080, 1_798_766_069_155])
+    func onceFailed(seed: UInt64) { #expect(ChaosRun.run(seed: seed).finding == nil) }
 }
