@@ -155,7 +155,9 @@ def array(field: Field) -> Shape:
     if isinstance(sample, str):
         # A wrong word is reported on the list.
         for message in field.expected(["?"]):
-            words = re.split(", | or ", message.rpartition(": ")[2])
+            words = re.split(", | or | and ", message.rpartition(": ")[2].removeprefix("a list of "))
+            if any(" " in word for word in words):
+                raise ValueError(f"cannot read the allowed words from: {message}")
             schema["items"], sample = {"enum": words}, words[0]
         if field.expected([sample, sample]):
             schema["uniqueItems"] = True
