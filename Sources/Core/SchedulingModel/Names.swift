@@ -1,31 +1,77 @@
 /// The name of a Kubernetes node (`metadata.name`, which may differ from its hostname label).
 public struct NodeName: Hashable, Comparable, Sendable, CustomStringConvertible {
     public let rawValue: String
+    @usableFromInline let storedHash: StoredHash
 
-    public init(_ rawValue: String) { self.rawValue = rawValue }
+    public init(_ rawValue: String) {
+        self.rawValue = rawValue
+        self.storedHash = StoredHash(rawValue)
+    }
 
     public var description: String { self.rawValue }
 
-    public static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
+    @inlinable public static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
+
+    @inlinable public static func == (lhs: Self, rhs: Self) -> Bool {
+        lhs.storedHash.value == rhs.storedHash.value && lhs.rawValue == rhs.rawValue
+    }
+
+    @inlinable public func hash(into hasher: inout Hasher) { hasher.combine(self.storedHash.value) }
+
+    @inlinable public func _rawHashValue(seed: Int) -> Int { self.storedHash.mixed(with: seed) }
 }
 
 /// The identity of an object among those of its kind: a namespace and a name. Ordered by namespace, then name, both by
 /// Unicode scalar.
 ///
-/// The type parameter `Object` only keeps keys of different kinds apart.
+/// The type parameter `Object` only keeps keys of different kinds apart. A key is one reference, because many tables
+/// hold it.
 public struct NamespacedName<Object>: Hashable, Comparable, Sendable, CustomStringConvertible {
-    public let namespace: String
-    public let name: String
+    @usableFromInline let storage: NameStorage
 
-    public init(namespace: String, name: String) {
-        self.namespace = namespace
-        self.name = name
+    @inlinable public var namespace: String { self.storage.namespace }
+    @inlinable public var name: String { self.storage.name }
+
+    @inlinable public init(namespace: String, name: String) {
+        self.storage = NameStorage(namespace: namespace, name: name)
     }
 
     public var description: String { "\(self.namespace)/\(self.name)" }
 
-    public static func < (lhs: Self, rhs: Self) -> Bool {
-        lhs.namespace != rhs.namespace ? lhs.namespace < rhs.namespace : lhs.name < rhs.name
+    @inlinable public static func < (lhs: Self, rhs: Self) -> Bool {
+        lhs.storage !== rhs.storage && lhs.storage.precedes(rhs.storage)
+    }
+
+    @inlinable public static func == (lhs: Self, rhs: Self) -> Bool {
+        lhs.storage === rhs.storage || lhs.storage.equals(rhs.storage)
+    }
+
+    @inlinable public func hash(into hasher: inout Hasher) { hasher.combine(self.storage.storedHash.value) }
+
+    @inlinable public func _rawHashValue(seed: Int) -> Int { self.storage.storedHash.mixed(with: seed) }
+}
+
+@usableFromInline
+final class NameStorage: Sendable {
+    @usableFromInline let namespace: String
+    @usableFromInline let name: String
+    @usableFromInline let storedHash: StoredHash
+
+    @usableFromInline
+    init(namespace: String, name: String) {
+        self.namespace = namespace
+        self.name = name
+        self.storedHash = StoredHash(namespace, name)
+    }
+
+    @inlinable
+    func equals(_ other: NameStorage) -> Bool {
+        self.storedHash.value == other.storedHash.value && self.name == other.name && self.namespace == other.namespace
+    }
+
+    @inlinable
+    func precedes(_ other: NameStorage) -> Bool {
+        self.namespace != other.namespace ? self.namespace < other.namespace : self.name < other.name
     }
 }
 

@@ -1,4 +1,3 @@
-import Primitives
 import SchedulingModel
 
 /// All observed pods by key.
@@ -6,6 +5,7 @@ import SchedulingModel
 /// An analysis reads a copy of the loop, and the next write to a single dictionary would copy all pods. So the pods are
 /// divided into shards, and a write copies only its own.
 struct PodTable: Sendable {
+    /// A power of two.
     private static let shardCount = 64
 
     private var shards = [[PodKey: ObservedPod]](repeating: [:], count: Self.shardCount)
@@ -21,5 +21,5 @@ struct PodTable: Sendable {
         exchange(&self.shards[Self.shard(of: key)][key], with: pod)
     }
 
-    private static func shard(of key: PodKey) -> Int { Int(FNV1a.hash(key.name.utf8) % UInt64(Self.shardCount)) }
+    private static func shard(of key: PodKey) -> Int { key._rawHashValue(seed: 0) & (Self.shardCount - 1) }
 }
