@@ -66,6 +66,11 @@ extension LoopWorld {
             guard self.events.isEmpty, let analysis = self.analysis() else { continue }
             self.loop.receive(analysis)
             self.events.append(.tick)
-        } while !self.events.isEmpty || self.loop.nextDeadlineMillis ?? .max <= now
+        } while !self.events.isEmpty || Self.hasDeadline(&self.loop, by: now)
+    }
+
+    /// - Parameter loop: `inout` only because the protocol's getter would copy it.
+    private static func hasDeadline(_ loop: inout ControlLoop, by now: Int64) -> Bool {
+        loop.nextDeadlineMillis ?? .max <= now
     }
 }

@@ -31,13 +31,11 @@ extension SolverState {
         guard held.pool >= 0, let request = self.snapshot.pods[pod].deviceRequests.first else {
             return held.assignments
         }
-        let ledger = DeviceLedger(pool: self.occupancy.devices.kind(of: Int(held.pool)), loads: [])
-        let isFact = self.snapshot.pods[pod].node != nil
-        return ledger.assignments(request, at: held.devices.indices).map { assignment in
-            var known = assignment
-            // The API does not report which devices a running pod got.
-            if isFact { known.isAssumed = true }
-            return known
-        }
+        let ledger = DeviceLedger(pool: self.occupancy.devices.kind(of: Int(held.pool)), loads: [], budget: nil)
+        var assignments: [DeviceAssignment] = ledger.assignments(request, at: held.devices.indices)
+        guard self.snapshot.pods[pod].node != nil else { return assignments }
+        // The API does not report which devices a running pod got.
+        for index in assignments.indices { assignments[index].isAssumed = true }
+        return assignments
     }
 }

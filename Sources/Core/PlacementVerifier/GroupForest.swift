@@ -6,6 +6,7 @@ struct GroupForest {
     private let children: [PodGroupKey: [PodGroupKey]]
     /// Pod indices per leaf group: bound and pending members, in pod order.
     private let membersOfLeaf: [PodGroupKey: [Int]]
+    private var rootBySubgroup: [PodGroupKey: PodGroupKey] = [:]
 
     init(_ snapshot: ClusterSnapshot) {
         var groups: [PodGroupKey: PodGroup] = [:]
@@ -21,6 +22,10 @@ struct GroupForest {
         self.groups = groups
         self.children = children
         self.membersOfLeaf = members
+        for key in children.values.joined() {
+            let root: PodGroupKey? = self.chain(from: key).last
+            self.rootBySubgroup[key] = root
+        }
     }
 
     subscript(key: PodGroupKey) -> PodGroup? { self.groups[key] }
@@ -39,7 +44,7 @@ struct GroupForest {
     }
 
     /// The top-level group of a group.
-    func root(of key: PodGroupKey) -> PodGroupKey { self.chain(from: key).last ?? key }
+    func root(of key: PodGroupKey) -> PodGroupKey { self.rootBySubgroup[key] ?? key }
 
     /// Whether all ancestors are known and do not form a cycle.
     func isRooted(_ key: PodGroupKey) -> Bool { self.groups[self.root(of: key)].map { $0.parent == nil } ?? false }

@@ -17,6 +17,10 @@ struct HeldDevices {
             holders[name, default: []].append(pod)
         }
         for (name, pods) in holders {
+            guard pods.contains(where: { snapshot.pods[$0].knownDevices.isEmpty }) else {
+                for pod in pods { self.byPod[pod] = snapshot.pods[pod].knownDevices }
+                continue
+            }
             let pools = snapshot.nodeIndex(of: name).map { snapshot.nodes[$0].devicePools } ?? []
             let ordered = pods.map {
                 (

@@ -120,7 +120,8 @@ extension PlacementVerifier {
     ) -> [Violation] {
         // Devices on other nodes do not matter here.
         let nodes = Set(reserved.map(\.node))
-        let held = HeldDevices(self.snapshot, on: nodes).byPod
+        let guessed = self.snapshot.pods.filter { $0.node != nil && $0.knownDevices.isEmpty && !gone.contains($0.key) }
+        let held = HeldDevices(self.snapshot, on: nodes.intersection(guessed.compactMap(\.node))).byPod
         let placed = Dictionary(assigned.map { ($0.pod, $0) }) { first, _ in first }
         let pods = self.snapshot.pods.indices.compactMap { index -> PodState? in
             var pod = self.snapshot.pods[index]
@@ -133,7 +134,7 @@ extension PlacementVerifier {
             if pod.standIn != nil, pod.node == nil { pod.schedulingPhase = .pending }
             guard let node = pod.node else { return pod }
             if pod.isTerminating && !pod.isTerminationOverdue { return nil }
-            guard nodes.contains(node) else { return pod }
+            guard nodes.contains(node), pod.knownDevices.isEmpty else { return pod }
             pod.knownDevices = held[index] ?? []
             if pod.knownDevices.isEmpty { pod.knownDevices = Self.none(of: pod) }
             return pod

@@ -30,7 +30,9 @@ public struct PlacementVerifier: Sendable {
     }
 
     /// Every rule that the assignments break. Does not check a plan's reports on groups, pending pods and totals.
-    public func violations(of assignments: [Assignment]) -> [Violation] { self.replayed(assignments).violations }
+    public func violations(of assignments: [Assignment]) -> [Violation] {
+        assignments.isEmpty ? [] : self.replayed(assignments).violations
+    }
 
     private func replayed(_ assignments: [Assignment]) -> (replay: PlanReplay, violations: [Violation]) {
         var replay = PlanReplay(snapshot: self.snapshot, self.forest, assumingOn: Set(assignments.map(\.node)))

@@ -63,7 +63,7 @@ extension PlanReplay {
             if claimed != device { kinds.append(.deviceMisstated(resource, index: device.index)) }
             kinds += self.pluginViolations(request, device, for: pod, on: node, pool: position)
             kinds += self.roomViolations(request, at: device.index, for: pod, on: node, pool: position)
-            self.book(device, for: pod, on: node)
+            self.deviceLoads[node][position][device.index].add(device, of: pod, in: pool)
         }
         return kinds
     }
@@ -73,6 +73,9 @@ extension PlanReplay {
     private static func takeOut(
         _ request: DeviceRequest, of pool: DevicePool, from left: inout [DeviceAssignment], startingWith next: Int?
     ) -> [DeviceAssignment] {
+        if next == nil, left.count == request.count, left.allSatisfy({ $0.resource == request.resource }) {
+            return exchange(&left, with: [])
+        }
         var given: [DeviceAssignment] = []
         func take(where isWanted: (DeviceAssignment) -> Bool) {
             while given.count < request.count, let position = left.firstIndex(where: isWanted) {

@@ -87,7 +87,8 @@ package struct PlanReplay {
         kinds += self.numaViolations(of: pod, on: node)
         kinds += self.antiAffinityViolations(of: pod, on: node)
         kinds += self.spreadViolations(of: pod, on: node)
-        let waiting = self.snapshot.pods[pod].group.map { self.waitingMembers(under: self.forest.root(of: $0)) } ?? []
+        let group: PodGroupKey? = self.unmetAffinity.isEmpty ? nil : self.snapshot.pods[pod].group
+        let waiting = group.map { self.waitingMembers(under: self.forest.root(of: $0)) } ?? []
         let unmet = self.affinityViolations(of: pod, on: node, without: Set(waiting))
         if self.snapshot.pods[pod].group == nil {
             kinds += unmet

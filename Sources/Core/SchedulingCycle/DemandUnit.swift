@@ -2,15 +2,17 @@ import PlacementSolver
 import SchedulingModel
 
 /// Pods that are placed together: a single pod, or all pending members of a top-level group.
-struct DemandUnit {
+///
+/// It is a class because the queue is filtered and sorted many times in each cycle.
+final class DemandUnit {
     enum Subject: Hashable {
         case pod(Int)
         case group(Int)
     }
 
-    private(set) var subject: Subject
+    let subject: Subject
     /// Pending pods, at least one. In ring order for a group.
-    private(set) var pods: [Int]
+    let pods: [Int]
     let ticket: QueueTicket
     /// Whether the allowed nodes depend on the nodes of other pods.
     let dependsOnOthers: Bool
@@ -96,6 +98,15 @@ struct DemandUnit {
         self.dependsOnOthers = dependsOnOthers
     }
 
+    /// One member, which keeps the turn of its gang.
+    private init(_ pod: Int, of gang: DemandUnit) {
+        self.subject = .pod(pod)
+        self.pods = [pod]
+        self.ticket = gang.ticket
+        self.dependsOnOthers = gang.dependsOnOthers
+        self.order = gang.order
+    }
+
     /// Nil for a gang.
     var singlePod: Int? { if case .pod(let pod) = self.subject { pod } else { nil } }
 
@@ -105,10 +116,8 @@ struct DemandUnit {
     func independentParts(in state: SolverState) -> [DemandUnit] {
         guard case .group(let top) = self.subject, state.groups.groups[top].hasIndependentMembers else { return [self] }
         let pods = state.snapshot.pods
-        return self.pods.sorted { (pods[$1].priority, pods[$0].key) < (pods[$0].priority, pods[$1].key) }.map { pod in
-            var part = self
-            (part.subject, part.pods) = (.pod(pod), [pod])
-            return part
+        return self.pods.sorted { (pods[$1].priority, pods[$0].key) < (pods[$0].priority, pods[$1].key) }.map {
+            DemandUnit($0, of: self)
         }
     }
 
@@ -124,7 +133,7 @@ struct DemandUnit {
     static func standIns(_ state: inout SolverState, _ rules: QueueRules) -> [DemandUnit] {
         let pods = state.snapshot.pods
         var sizes = PodSizes()
-        return Dictionary(grouping: state.podsWithoutNode().filter { pods[$0].standIn != nil }) { pods[$0].standIn }
+        return Dictionary(grouping: state.podsWithoutNode { pods[$0].standIn != nil }) { pods[$0].standIn }
             .values.map { DemandUnit(subject: .pod($0[0]), pods: $0, rules, &state, &sizes) }
             .sorted { ($0.priority, $1.order.key) < ($1.priority, $0.order.key) }
     }
@@ -133,11 +142,10 @@ struct DemandUnit {
     static func all(_ state: inout SolverState, _ rules: QueueRules) -> [DemandUnit] {
         var sizes = PodSizes()
         var units: [DemandUnit] = []
-        let demand = state.demand()
-        for index in demand where state.groups.topGroupByPod[index] < 0 {
+        for index in state.singleDemand() {
             units.append(DemandUnit(subject: .pod(index), pods: [index], rules, &state, &sizes))
         }
-        for top in Set(demand.map { state.groups.topGroupByPod[$0] }).sorted() where top >= 0 {
+        for top in state.gangsWithDemand() {
             let members = state.groups.pods(below: top)
             let pending = members.filter { state.snapshot.pods[$0].schedulingPhase == .pending }
             units.append(

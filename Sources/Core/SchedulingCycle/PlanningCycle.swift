@@ -46,7 +46,7 @@ struct PlanningCycle {
         self.reservations = Reservations(self.state, awaitsTermination: configuration.preempts)
     }
 
-    var snapshot: ClusterSnapshot { self.state.snapshot }
+    var snapshot: ClusterSnapshot { _read { yield self.state.snapshot } }
 
     /// Places the pending pods and gangs in order, and repeats while a round places any pod. Only two kinds are tried
     /// again: those that depend on other pods, and those whose claims made kube-scheduler's allocator fail on a device

@@ -64,6 +64,7 @@ public struct DeviceSet: Hashable, Sendable {
     /// Ascending.
     public var indices: [Int] {
         var indices: [Int] = []
+        indices.reserveCapacity(self.count)
         self.forEach { indices.append($0) }
         return indices
     }

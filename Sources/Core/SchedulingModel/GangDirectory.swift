@@ -27,6 +27,9 @@ package struct GangDirectory: Sendable {
 
     /// The top-level group above this one. A top-level or unknown group is its own gang.
     package func gang(of group: PodGroupKey) -> PodGroupKey {
+        // Most trees have one or two levels.
+        guard let above = self.groups[group]?.parent else { return group }
+        if let index = self.groups.index(forKey: above), self.groups.values[index].parent == nil { return above }
         var (current, path): (PodGroupKey, [PodGroupKey]) = (group, [])
         while let parent = self.groups[current]?.parent, self.groups[parent] != nil {
             path.append(current)

@@ -41,7 +41,8 @@ struct Cleanups: Sendable {
             guard let pod = view.pods[pending.pod] else { return nil }
             switch pod.mechanism {
             case .binding:
-                let holdsDevices = pod.state.constraints.deviceClaims.contains(where: \.isReservedByUs)
+                let holdsDevices =
+                    pod.state.claimsDevices && pod.state.constraints.deviceClaims.contains(where: \.isReservedByUs)
                 return holdsDevices ? Need(kind: .freeClaims, pod: pod) : nil
             case .gate:
                 let isUndecided =

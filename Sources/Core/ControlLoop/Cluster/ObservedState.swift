@@ -53,6 +53,10 @@ struct ObservedState: Sendable {
     /// The members of a leaf group, in no particular order.
     func members(of group: PodGroupKey) -> [ObservedPod] { self.podsByGroup[group]?.compactMap { self.pods[$0] } ?? [] }
 
+    func hasMember(in group: PodGroupKey, where matches: (ObservedPod) -> Bool) -> Bool {
+        self.podsByGroup[group]?.contains { self.pods[$0].map(matches) ?? false } ?? false
+    }
+
     /// In no particular order.
     func pods(of service: ServiceKey) -> [ObservedPod] {
         self.podsByService[service]?.compactMap { self.pods[$0] } ?? []

@@ -49,12 +49,14 @@ extension Probation {
     init(isActive: Bool, beside spares: Spares, _ view: ClusterView) {
         self.isActive = isActive
         let largeGroups = view.groups.values.filter { group in
-            view.cluster.members(of: group.key).contains { Self.isLarge(group, with: $0.state) && !view.isLeaving($0) }
+            view.cluster.hasMember(in: group.key) { Self.isLarge(group, with: $0.state) && !view.isLeaving($0) }
         }
         let (large, gangs) = (Set(largeGroups.map(\.key)), view.gangs)
         guard !large.isEmpty else { return }
         let started = Set(large.map(gangs.gang(of:))).filter { gang in
-            view.stayingMembers(of: gang).contains { $0.state.node != nil }
+            gangs.groups(of: gang).contains {
+                view.cluster.hasMember(in: $0.key) { $0.state.node != nil && !view.isLeaving($0) }
+            }
         }
         guard isActive else {
             // A successor must be exempt at the moment at which a probation begins, or other work takes the node.

@@ -21,13 +21,15 @@ struct CapacityBound {
     /// - Complexity: O(*m* + *n*) for *m* members and *n* nodes.
     init(of group: Int, in allowed: NodeBitset, _ state: inout SolverState) {
         var positions: [Int: Int] = [:]
+        var last: (shape: Int, position: Int) = (-1, 0)
         for pod in state.groups.pods(below: group) where state.isPlaceable(pod) {
             let shape = state.shape(of: pod)
-            if positions[shape] == nil {
+            if shape != last.shape { last = (shape, positions[shape] ?? self.runs.count) }
+            if last.position == self.runs.count {
                 positions[shape] = self.runs.count
                 self.runs.append(self.runs.count < Self.shapeLimit ? Self.run(like: pod, in: allowed, &state) : Run())
             }
-            self.runs[positions[shape] ?? 0].count += 1
+            self.runs[last.position].count += 1
         }
     }
 

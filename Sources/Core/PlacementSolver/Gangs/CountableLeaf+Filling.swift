@@ -7,7 +7,7 @@ extension CountableLeaf {
         let nodes = state.cluster.nodesAlongTree.filter { capacity[$0] > 0 && cells.cellByNode[$0] == Int32(cell) }
         let slots = self.shares(of: count, nodes: nodes, capacity: capacity, &state)
             .sorted { state.cluster.treePosition[$0.node] < state.cluster.treePosition[$1.node] }
-            .flatMap { Array(repeating: $0.node, count: $0.count) }
+            .flatMap { repeatElement($0.node, count: $0.count) }
         guard slots.count == count else { return false }
         for (pod, node) in zip(self.pods, slots) {
             guard let candidate = state.fit(pod, on: node) else { return false }
@@ -23,6 +23,10 @@ extension CountableLeaf {
 
     /// The number of pods for each node. Uses the fewest domains; the one with the least capacity takes the remainder.
     private func shares(of count: Int, nodes: [Int], capacity: [Int32], _ state: inout SolverState) -> [Share] {
+        // A busy cluster often leaves no choice.
+        if nodes.reduce(0, { $0 + Int(capacity[$1]) }) == count {
+            return nodes.map { Share(node: $0, count: Int(capacity[$0])) }
+        }
         let tree = DomainTree(divisions: state.domainDivisions(), capacity: capacity)
         guard let choice = tree.choice(holding: count, among: nodes[...]) else { return [] }
         if let even = self.evenShares(of: count, insteadOf: choice, nodes: nodes, tree, &state) { return even }
@@ -31,7 +35,7 @@ extension CountableLeaf {
         return choice.leaves.indices.flatMap { domain in
             let spare = domain == last ? choice.capacity - count : 0
             return self.divideAmongNodes(
-                capacities[domain] - spare, nodes: Array(choice.leaves[domain]), capacity: capacity, state)
+                capacities[domain] - spare, nodes: Array(choice.leaves[domain]), capacity: capacity, &state)
         }
     }
 
@@ -50,7 +54,7 @@ extension CountableLeaf {
         var capacity = [Int32](repeating: 0, count: tree.capacity.count)
         for clique in DomainTree.children(of: nodes[...], in: cliques)
         where clique.reduce(0, { $0 + Int(tree.capacity[$1]) }) >= part {
-            for share in self.divideAmongNodes(part, nodes: Array(clique), capacity: tree.capacity, state) {
+            for share in self.divideAmongNodes(part, nodes: Array(clique), capacity: tree.capacity, &state) {
                 capacity[share.node] = Int32(share.count)
             }
         }
@@ -64,13 +68,15 @@ extension CountableLeaf {
         return nil
     }
 
-    private func divideAmongNodes(_ count: Int, nodes: [Int], capacity: [Int32], _ state: SolverState) -> [Share] {
+    private func divideAmongNodes(_ count: Int, nodes: [Int], capacity: [Int32], _ state: inout SolverState) -> [Share]
+    {
         // Among nodes with equal capacity for these pods: the preferred node, then the fuller one, then the earlier one
         // in the tree.
-        let scorer = NodePreferences(state.classes.shapes[self.shape].constraints)
-        let hasPreferences = state.classes.rules[self.shape].hasPreferences
+        let scorer =
+            state.classes.rules[self.shape].hasPreferences
+            ? NodePreferences(state.classes.shapes[self.shape].constraints) : nil
         let ranks = nodes.map { node in
-            let preference = hasPreferences ? scorer.score(of: state.snapshot.nodes[node]) : 0
+            let preference = scorer?.score(of: state.snapshot.nodes[node]) ?? 0
             return (-preference, state.bystanderUnits(node: node), state.cluster.treePosition[node])
         }
         let ordered = nodes.indices.sorted { ranks[$0] < ranks[$1] }.map { nodes[$0] }

@@ -19,7 +19,7 @@ extension CountableLeaf {
     init?(run: [Int], _ state: inout SolverState) {
         guard let first = run.first else { return nil }
         let shape = state.shape(of: first)
-        guard !state.classes.rules[shape].isCoupledAcrossNodes, !run.contains(where: state.mayBeKeptAway) else {
+        guard !state.classes.rules[shape].isCoupledAcrossNodes, !run.contains(where: { state.mayBeKeptAway($0) }) else {
             return nil
         }
         self.init(pods: run, shape: shape)

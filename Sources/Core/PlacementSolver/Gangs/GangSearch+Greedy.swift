@@ -6,15 +6,17 @@ extension GangSearch {
     func placeGreedily(
         _ group: Int, on axis: TopologyAxis?, _ cells: TopologyCells, _ bound: CapacityBound, _ state: inout SolverState
     ) -> Bool {
+        let (most, least) = (bound.mostMembers(in: cells), self.leastMembers(of: group, state))
+        let ring: RingSearch? = self.ringSearch(group, below: axis, &state)
+        guard ring != nil || most.contains(where: { $0 >= least }) else { return false }
         let demand = state.groups.pods(below: group).filter { state.isPlaceable($0) }
         let order = self.cellOrder(cells, demand: demand, &state)
         let start = state.checkpoint
         let goal = state.placedCount(below: group) + self.wantedCount
-        if let ring = self.ringSearch(group, below: axis, &state), ring.place(in: cells, order, &state) {
+        if let ring, ring.place(in: cells, order, &state) {
             state.claimExclusive(group)
             return true
         }
-        let (most, least) = (bound.mostMembers(in: cells), self.leastMembers(of: group, state))
         let able = order.filter { most[$0] >= least }
         for cell in able {
             let nodes = cells.nodes(of: cell)

@@ -111,7 +111,7 @@ extension GangSearch {
 
     /// A number of pending members that every successful placement of the group reaches.
     func leastMembers(of group: Int, _ state: SolverState) -> Int {
-        if self.mode == .all { return state.groups.pods(below: group).count(where: state.isPlaceable) }
+        if self.mode == .all { return state.groups.pods(below: group).count { state.isPlaceable($0) } }
         let isLeaf = state.groups.childrenByGroup[group].isEmpty
         let minimum = isLeaf ? self.minimum(of: group, state.groups) : state.groups.podMinimum(of: group)
         return max(self.wantedCount, minimum - state.placedCount(below: group))

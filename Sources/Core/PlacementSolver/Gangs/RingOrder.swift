@@ -11,6 +11,7 @@ enum RingOrder {
     /// - Parameter decided: Pods assumed for one group, in the order of the decisions.
     /// - Returns: The pods that now use the same sequence of placements.
     static func straighten(_ decided: [Int], _ state: inout SolverState) -> [Int] {
+        if Self.isStraight(decided, &state) { return decided }
         var positionsByRun: [Int: [Int]] = [:]
         for (position, pod) in decided.enumerated() {
             let shape = state.shape(of: pod)
@@ -23,7 +24,7 @@ enum RingOrder {
             let alongTree = positions.sorted { lhs, rhs in
                 (state.cluster.treePosition[nodes[lhs]], lhs) < (state.cluster.treePosition[nodes[rhs]], rhs)
             }
-            let ring = positions.map { decided[$0] }.sorted(by: state.snapshot.precedesInRing)
+            let ring = positions.map { decided[$0] }.sorted { state.snapshot.precedesInRing($0, $1) }
             let order = Self.walk(ring, among: alongTree, nodes, &state) ?? alongTree
             for (position, pod) in zip(order, ring) { pods[position] = pod }
         }
@@ -37,6 +38,22 @@ enum RingOrder {
         // If members differ, their previous order may have fewer hops than the tree order.
         state.rollback(to: start)
         return decided
+    }
+
+    /// Whether the pods are whole leaf groups in ring order, and the nodes of each group follow the tree.
+    private static func isStraight(_ pods: [Int], _ state: inout SolverState) -> Bool {
+        var rest: ArraySlice<Int> = pods[...]
+        while let first = rest.first {
+            var previous: Int = -1
+            let shape: Int = state.shape(of: first)
+            for member in state.groups.membersByGroup[state.groups.leafByPod[first]] {
+                guard rest.popFirst() == member, state.shape(of: member) == shape, let node = state.node(of: member),
+                    case let position = Int(state.cluster.treePosition[node]), position >= previous
+                else { return false }
+                previous = position
+            }
+        }
+        return true
     }
 
     /// The number of hops on all levels in the rings of these pods' leaf groups.

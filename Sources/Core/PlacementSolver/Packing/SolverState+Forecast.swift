@@ -19,7 +19,7 @@ extension SolverState {
     /// Lets a batch of pending single pods count in the forecast, until `forgetShapes`. A few pods do not count, so that
     /// they get the same nodes from the extender, which sees one pod at a time.
     package mutating func forecastBatch() {
-        let pods: [Int] = self.demand().filter { self.groups.topGroupByPod[$0] < 0 }
+        let pods: [Int] = self.singleDemand()
         guard pods.count >= DemandMix.leastEvidence else { return }
         var mix: PodMix = self.mix
         var nodeByShape: [Int: Int?] = [:]

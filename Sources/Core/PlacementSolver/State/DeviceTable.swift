@@ -272,16 +272,21 @@ struct DeviceTable: Sendable {
         self.loads[devices.lowerBound + assignment.index].comingCount += sign
     }
 
-    /// Books one assignment. It is ignored if the node does not have the resource or device.
-    mutating func book(_ assignment: DeviceAssignment, on node: Int, sign: Int) {
-        for pool in self.pools(of: node) where self.kind(of: pool).resource == assignment.resource {
-            let devices = self.devices(of: pool)
-            guard (0..<devices.count).contains(assignment.index) else { return }
+    /// Ignores the assignments of resources or devices that the node does not have.
+    mutating func book(_ assignments: [DeviceAssignment], on node: Int, sign: Int) {
+        var known: Int?
+        for position in assignments.indices {
+            if position == 0 || assignments[position].resource != assignments[position - 1].resource {
+                known = self.pool(on: node, of: assignments[position].resource)
+            }
+            guard let pool = known else { continue }
+            let (devices, index) = (self.devices(of: pool), assignments[position].index)
+            guard (0..<devices.count).contains(index) else { continue }
             self.rule(of: pool).book(
-                memoryMiB: assignment.memoryMiB ?? 0, thousandths: Int32(clamping: assignment.thousandths ?? 0),
-                isFraction: assignment.kind == .fraction, on: &self.loads[devices.lowerBound + assignment.index],
+                memoryMiB: assignments[position].memoryMiB ?? 0,
+                thousandths: Int32(clamping: assignments[position].thousandths ?? 0),
+                isFraction: assignments[position].kind == .fraction, on: &self.loads[devices.lowerBound + index],
                 sign: sign)
-            return
         }
     }
 }

@@ -142,7 +142,9 @@ public struct GroupTree: Sendable {
     /// All pods of a group and its subgroups, leaf by leaf in key order, each leaf in ring order.
     public func pods(below group: Int) -> [Int] {
         let children = self.childrenByGroup[group]
-        return children.isEmpty ? self.membersByGroup[group] : self.membersByGroup[group] + children.flatMap(self.pods)
+        var pods: [Int] = self.membersByGroup[group]
+        for child in children { pods += self.pods(below: child) }
+        return pods
     }
 
     /// The fewest pods with which the group and enough of its subgroups reach their minimums.

@@ -142,7 +142,7 @@ struct Occupancy: Sendable {
             self.devices.book(
                 self.demandRule(of: pod, classes, snapshot.pods), in: Int(held.pool), devices: held.devices, sign: sign)
         }
-        for assignment in held.assignments { self.devices.book(assignment, on: node, sign: sign) }
+        if !held.assignments.isEmpty { self.devices.book(held.assignments, on: node, sign: sign) }
     }
 
     /// The pod's first device request, reduced to numbers.

@@ -65,14 +65,16 @@ extension SolverState {
     package mutating func suitableNodes(of pod: Int) -> NodeBitset {
         let shape = self.shape(of: pod)
         let (allowed, requests) = (self.classes.shapes[shape].allowedNodes, self.classes.rules[shape].requests)
-        return NodeBitset(capacity: self.nodeCount) { node in
-            allowed.contains(node)
-                && requests.allSatisfy { position in
-                    let row = Int(self.classes.requestRows[Int(position)])
-                    return self.cluster.allocatable[node * self.cluster.rowCount + row]
-                        >= self.classes.requestAmounts[Int(position)]
-                }
+        var nodes: NodeBitset = allowed
+        for position in requests {
+            let (row, amount) = (
+                Int(self.classes.requestRows[Int(position)]), self.classes.requestAmounts[Int(position)]
+            )
+            for node in 0..<self.nodeCount where self.cluster.allocatable[node * self.cluster.rowCount + row] < amount {
+                nodes.remove(node)
+            }
         }
+        return nodes
     }
 
     /// Pods that currently have no node, in key order. Includes pods that this planner does not place.
@@ -84,6 +86,28 @@ extension SolverState {
     /// Pending pods that currently have no node, in key order.
     public func demand() -> [Int] {
         self.podsWithoutNode().filter { self.snapshot.pods[$0].schedulingPhase == .pending }
+    }
+
+    /// Some of `podsWithoutNode()`. Only these are sorted.
+    package func podsWithoutNode(where isIncluded: (Int) -> Bool) -> [Int] {
+        self.snapshot.inKeyOrder(self.occupancy.places.podsWithoutNode.members.filter(isIncluded))
+    }
+
+    /// The pods of `demand()` that are in no group.
+    package func singleDemand() -> [Int] {
+        self.podsWithoutNode { [tops = self.groups.topGroupByPod, pods = self.snapshot.pods] in
+            tops[$0] < 0 && pods[$0].schedulingPhase == .pending
+        }
+    }
+
+    /// The top-level groups with pods in `demand()`, ascending.
+    package func gangsWithDemand() -> [Int] {
+        var tops: [Int] = []
+        for pod in self.occupancy.places.podsWithoutNode.members {
+            let top: Int = self.groups.topGroupByPod[pod]
+            if top >= 0, top != tops.last, self.isPlaceable(pod) { tops.append(top) }
+        }
+        return Set(tops).sorted()
     }
 
     /// The pending members of a top-level group that currently have no node, in ring order.

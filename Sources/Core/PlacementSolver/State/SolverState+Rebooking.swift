@@ -9,9 +9,9 @@ extension SolverState {
         let named = changed.named
         let displaced = changed.displacedPods.filter { !named.contains($0) }
         let (leaving, arriving) = (displaced + named, changes.pods + displaced.map { self.snapshot.pods[$0] })
-        let targets = arriving.map { $0.node.flatMap(self.snapshot.nodeIndex) }
+        let targets = arriving.map { $0.node.flatMap { self.snapshot.nodeIndex(of: $0) } }
         let nodes = self.snapshot.nodeIndexes(of: changes.nodes.map(\.name)).compactMap(\.self)
-        let touched = Set(nodes + targets.compactMap(\.self) + leaving.compactMap(self.node(of:))).sorted()
+        let touched = Set(nodes + targets.compactMap(\.self) + leaving.compactMap { self.node(of: $0) }).sorted()
         for (index, node) in zip(nodes, changes.nodes) {
             self.counters.update(index, to: node, pods: self.pods(on: index), in: self.snapshot)
         }

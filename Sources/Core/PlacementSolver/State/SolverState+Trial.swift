@@ -52,6 +52,7 @@ extension SolverState {
     ///
     /// - Precondition: None of the pods is released before the mark is removed.
     public mutating func expectLater(_ pods: [Int], _ isLater: Bool) {
+        guard self.occupancy.devices.hasBudgets else { return }
         for pod in pods {
             guard let node = self.node(of: pod) else { continue }
             for device in self.devices(of: pod) { self.occupancy.expect(device, on: node, sign: isLater ? 1 : -1) }

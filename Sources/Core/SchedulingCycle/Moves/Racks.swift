@@ -30,7 +30,7 @@ extension SolverState {
     mutating func isSpread(_ members: [Int], over racks: Racks? = nil) -> Bool {
         guard members.count > 1, let rackByNode = self.rackByNode else { return false }
         let workers = members.filter { self.snapshot.pods[$0].deviceCount > 0 }
-        let nodes = workers.compactMap(self.node(of:))
+        let nodes = workers.compactMap { self.node(of: $0) }
         guard nodes.contains(where: { rackByNode[$0] != rackByNode[nodes[0]] }),
             self.groups.segments(of: self.groups.topGroupByPod[workers[0]]).isEmpty
         else { return false }

@@ -46,7 +46,7 @@ struct CapacityGain: Sendable {
     func helped(
         among forms: some Sequence<WorkloadForm>, in state: SolverState, _ free: inout FreeAmounts
     ) -> [WorkloadForm] {
-        let nodes = self.nodes.compactMap(state.snapshot.nodeIndex)
+        let nodes = self.nodes.compactMap { state.snapshot.nodeIndex(of: $0) }
         return forms.filter { form in
             let isAffected =
                 switch form.dependence {
@@ -77,7 +77,7 @@ struct FreeAmounts {
 
     init(_ state: SolverState) {
         self.state = state
-        self.terminatingByNode = Dictionary(grouping: state.terminatingPods(), by: state.node(of:))
+        self.terminatingByNode = Dictionary(grouping: state.terminatingPods()) { state.node(of: $0) }
     }
 
     /// An upper bound on the number of workloads of the form that fit in the cluster.

@@ -53,7 +53,7 @@ struct PlacementRound {
             var plan = Plan(assignments: cycle.assignments(&ranks))
             plan.reservations = cycle.heldReservations
             plan.spreadGangs = cycle.spreadGangs()
-            cycle.reservations.withdraw(from: &cycle.state)
+            cycle.state.expectLater(cycle.reservations.pods, false)
             swap(&facts, &cycle.state)
             facts.rollback(to: start)
             plan.setAside = containment.workloads(facts)

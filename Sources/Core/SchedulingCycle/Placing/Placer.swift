@@ -240,7 +240,7 @@ package struct Placer: Sendable {
         let rules = QueueRules(configuration, atSeconds: now)
         let (due, priorityLeft) = self.takeDue(rules)
         self.active.formUnion(due)
-        let held = priorityLeft.map(self.overtakingWorkloads(of:)) ?? []
+        let held = priorityLeft.map { self.overtakingWorkloads(of: $0) } ?? []
         self.heldRounds = held.isEmpty ? 0 : self.heldRounds + 1
         self.active.subtract(held)
         if !due.isEmpty || !held.isEmpty || self.hasRetries { self.update(with: SnapshotChanges()) }
@@ -326,7 +326,7 @@ package struct Placer: Sendable {
                 hasStandIns
                 || pending.contains { pod in
                     round.plan.setAside.contains { $0.pods.contains(pod.key) }
-                        || self.state.snapshot.podIndex(of: pod.key).map(self.state.mayBeKeptAway) ?? false
+                        || self.state.snapshot.podIndex(of: pod.key).map { self.state.mayBeKeptAway($0) } ?? false
                 }
             self.active.remove(workload)
             let ticket = QueueTicket(pending, self.configuration.queue)

@@ -9,8 +9,7 @@ struct DemandQueue {
 
     /// - Parameter isAdmitted: Whether a unit takes part in the cycle.
     init(_ state: inout SolverState, _ rules: QueueRules, isAdmitted: (DemandUnit) -> Bool) {
-        let units = DemandUnit.all(&state, rules).filter(isAdmitted)
-        self.units = units.indices.sorted { units[$0].precedes(units[$1]) }.map { units[$0] }
+        self.units = DemandUnit.all(&state, rules).filter(isAdmitted).sorted { $0.precedes($1) }
     }
 
     var isEmpty: Bool { self.units.isEmpty }

@@ -46,20 +46,28 @@ struct NodeEstimate {
         let domains = demand.axis.map { axis in
             Array(Dictionary(grouping: self.nodes.indices) { self.nodes[$0].state.domain(on: axis) }.values)
         }
-        return StartEstimate.horizons.map { seconds in
-            (domains ?? [Array(self.nodes.indices)]).map { domain in
-                domain.reduce(0) { sum, node in
-                    var (free, chance) = (self.nodes[node].free, 1.0)
-                    var count: Double { max(0, free / size + 1e-9).rounded(.down) }
-                    var places = count
-                    for pod in self.nodes[node].pods {
-                        let before = count
-                        (free, chance) = (free + pod.devices, chance * pod.chanceOfEnding(within: seconds))
-                        places += chance * (count - before)
+        let horizons: [Double] = StartEstimate.horizons
+        var most: [Double] = horizons.map { _ in 0 }
+        var (sums, places, chances) = (most, most, most)
+        func count(in free: Double) -> Double { max(0, free / size + 1e-9).rounded(.down) }
+        for domain in domains ?? [Array(self.nodes.indices)] {
+            for step in horizons.indices { sums[step] = 0 }
+            for node in domain {
+                var free: Double = self.nodes[node].free
+                let atOnce: Double = count(in: free)
+                for step in horizons.indices { (places[step], chances[step]) = (atOnce, 1) }
+                for pod in self.nodes[node].pods {
+                    let gained: Double = count(in: free + pod.devices) - count(in: free)
+                    free += pod.devices
+                    for step in horizons.indices {
+                        chances[step] *= pod.chanceOfEnding(within: horizons[step])
+                        places[step] += chances[step] * gained
                     }
-                    return sum + places
                 }
-            }.max() ?? 0
+                for step in horizons.indices { sums[step] += places[step] }
+            }
+            for step in horizons.indices { most[step] = max(most[step], sums[step]) }
         }
+        return most
     }
 }

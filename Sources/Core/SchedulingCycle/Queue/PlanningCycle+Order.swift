@@ -53,7 +53,7 @@ extension PlanningCycle {
     }
 
     mutating func order(of units: some Sequence<DemandUnit>) -> QueueOrder {
-        var order = QueueOrder(units, self.rules, isForeign: self.isForeign)
+        var order = QueueOrder(units, self.rules) { self.isForeign($0) }
         guard self.rules.policy.order == .fair, !order.overdue.isEmpty, case let shares = self.currentShares(),
             shares.waitingCountByOwner.count > 1
         else { return order }
@@ -104,7 +104,7 @@ extension PlanningCycle {
             return !pods[pod].keepsOthersAway && !self.isForeign(unit)
         }
         guard !small.isEmpty else { return units }
-        let reserved = Set(holders.flatMap(self.reservedNodes))
+        let reserved = Set(holders.flatMap { self.reservedNodes(of: $0) })
         let open = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
         var refusals = RefusedWorkloads()
         var shares = self.currentShares()

@@ -17,7 +17,7 @@ extension PlanningCycle {
         guard self.rules.now > 0, !plan.pending.isEmpty else { return }
         var waiting = self.waitingInOrder(preempting: Set(plan.preemptions.flatMap(\.reservations).map(\.pod)))
         self.findObstacles(&waiting)
-        plan.queue = waiting.map(self.entry)
+        plan.queue = waiting.map { self.entry($0) }
         self.addStarts(of: waiting, to: &plan.queue)
         var times = waiting.compactMap { self.rules.nextReviewSeconds(of: $0.unit.ticket) }
         if self.rules.policy.minRunSeconds > 0, let top = waiting.first?.unit.priority {

@@ -54,9 +54,9 @@ extension PlanningCycle {
                 self.snapshot.nodeIndex(of: place.node).map { (pod, $0) }
             }
         }
-        let awaited = kept.awaitedPods.compactMap(self.snapshot.podIndex)
+        let awaited = kept.awaitedPods.compactMap { self.snapshot.podIndex(of: $0) }
         // An awaited pod may have lost a node that the last round gave it, or be stuck terminating by now.
-        guard places.count == kept.places.count, !awaited.contains(where: self.isWaiting) else { return false }
+        guard places.count == kept.places.count, !awaited.contains(where: { self.isWaiting($0) }) else { return false }
         guard !awaited.contains(where: { self.snapshot.pods[$0].isTerminationOverdue }) else { return false }
         let lost = self.survivors.filter { Set($0.value).isSubset(of: awaited) }.keys.sorted()
         return self.hold(ReservationSearch.Result(places: places, awaited: awaited + lost), for: unit, becauseOf: cause)
@@ -79,24 +79,27 @@ extension PlanningCycle {
     /// Whether kube-scheduler places the unit. It then neither reserves nodes nor goes ahead of a workload that does:
     /// the plan would give it capacity from which that workload's nominations keep it.
     func isForeign(_ unit: DemandUnit) -> Bool {
-        unit.pods.contains { self.configuration.foreignPods.contains(self.snapshot.pods[$0].key) }
+        !self.configuration.foreignPods.isEmpty
+            && unit.pods.contains { self.configuration.foreignPods.contains(self.snapshot.pods[$0].key) }
     }
 
     /// The nodes of the unit's last reservation, and those to which its pods are nominated.
     func reservedNodes(of unit: DemandUnit) -> [Int] {
         let nominated = unit.pods.compactMap { self.snapshot.pods[$0].nominatedNode }
-        return ((self.keptReservation(of: unit)?.nodes ?? []) + nominated).compactMap(self.snapshot.nodeIndex)
+        return ((self.keptReservation(of: unit)?.nodes ?? []) + nominated).compactMap {
+            self.snapshot.nodeIndex(of: $0)
+        }
     }
 
     func nominatedPlaces(of unit: DemandUnit) -> [(pod: Int, node: Int)] {
         unit.pods.compactMap { pod in
-            self.snapshot.pods[pod].nominatedNode.flatMap(self.snapshot.nodeIndex).map { (pod, $0) }
+            self.snapshot.pods[pod].nominatedNode.flatMap { self.snapshot.nodeIndex(of: $0) }.map { (pod, $0) }
         }
     }
 
     func keptReservation(of unit: DemandUnit) -> Reservation? {
         self.memory.reservations.first { reservation in
-            (reservation.places.first?.pod).flatMap(self.snapshot.podIndex).map(unit.pods.contains) ?? false
+            (reservation.places.first?.pod).flatMap { self.snapshot.podIndex(of: $0) }.map(unit.pods.contains) ?? false
         }
     }
 
@@ -115,7 +118,7 @@ extension PlanningCycle {
             hasRivals: !self.configuration.foreignPods.isEmpty)
         let nodes = self.holds.openNodes(for: unit, isExempt: self.isExemptFromLimit(unit), in: &self.state)
         let isNew = self.keptReservation(of: unit) == nil
-        let near = isNew ? [] : favoured.union(self.memory.changedNodes.compactMap(self.snapshot.nodeIndex))
+        let near = isNew ? [] : favoured.union(self.memory.changedNodes.compactMap { self.snapshot.nodeIndex(of: $0) })
         guard let found = self.run(search, first: nodes.filter(near.contains), then: nodes) else { return nil }
         let awaited = found.awaited.map { self.snapshot.pods[$0] }.filter { !$0.isLeaving }
         guard !awaited.isEmpty, awaited.allSatisfy(search.rule.canEvict) else { return found }

@@ -186,7 +186,7 @@ struct ReservationSearch {
             return true
         }
         let kept = places.map { place in
-            state.snapshot.pods[place.pod].nominatedNode.flatMap(state.snapshot.nodeIndex).flatMap {
+            state.snapshot.pods[place.pod].nominatedNode.flatMap { state.snapshot.nodeIndex(of: $0) }.flatMap {
                 take($0) ? $0 : nil
             }
         }

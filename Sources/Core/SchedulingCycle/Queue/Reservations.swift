@@ -27,7 +27,7 @@ struct Reservations {
         let pods = facts.snapshot.pods
         self.leaving = awaitsTermination ? Set(facts.terminatingPods().filter { pods[$0].isLeaving }) : []
         self.hasTerminatingPods = !self.leaving.isEmpty
-        self.foreignNominees = facts.podsWithoutNode().filter { pod in
+        self.foreignNominees = facts.podsWithoutNode { pod in
             guard case .foreignScheduler = pods[pod].schedulingPhase else { return false }
             return pods[pod].nominatedNode != nil
         }.sorted { (pods[$0].priority, pods[$1].key) < (pods[$1].priority, pods[$0].key) }
