@@ -48,18 +48,7 @@ extension CountableLeaf {
         let row = Int(rule.poolRow)
         let index = row < 0 ? state.occupancy.indexes.bystanders : state.occupancy.indexes.units[row]
         _ = index.firstFit(units: Int(rule.unitsNeeded), level: Int(rule.level), allowed: nodes) { node in
-            var count = Int64(Int16.max)
-            for position in rule.requests {
-                let free = state.occupancy.free[
-                    node * state.cluster.rowCount + Int(state.classes.requestRows[Int(position)])]
-                count = min(count, max(0, free) / state.classes.requestAmounts[Int(position)])
-            }
-            if row >= 0 {
-                count = min(
-                    count,
-                    Int64(state.occupancy.indexes.freeUnits[row * state.nodeCount + node] / max(1, rule.unitsNeeded)))
-            }
-            capacity[node] = Int32(count)
+            capacity[node] = Int32(state.countedCapacity(of: rule, on: node))
             return false
         }
         return capacity
@@ -121,5 +110,23 @@ extension CountableLeaf {
             count += 1
         }
         return count
+    }
+}
+
+extension SolverState {
+    /// How many such pods fit on an allowed node, by its free amounts and devices.
+    @inline(__always)
+    func countedCapacity(of rule: ShapeRule, on node: Int) -> Int {
+        var count: Int64 = Int64(Int16.max)
+        if rule.poolRow >= 0 {
+            let units: Int32 = self.occupancy.indexes.freeUnits[Int(rule.poolRow) * self.nodeCount + node]
+            count = min(count, Int64(max(0, units) / max(1, rule.unitsNeeded)))
+        }
+        for position in rule.requests where count > 0 {
+            let free: Int64 = self.occupancy.free[
+                node * self.cluster.rowCount + Int(self.classes.requestRows[Int(position)])]
+            count = min(count, max(0, free) / self.classes.requestAmounts[Int(position)])
+        }
+        return Int(count)
     }
 }

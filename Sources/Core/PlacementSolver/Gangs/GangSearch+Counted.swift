@@ -38,16 +38,10 @@ extension GangSearch {
         let minimum = self.minimum(of: group, state.groups) - state.boundCount(group)
         if self.mode == .all { return leaf.pods.count >= minimum ? leaf.pods.count : nil }
         guard let cells = self.cells(of: group, on: nil, within: required, &state) else { return nil }
-        let sums = Self.sums(capacity, cells)
+        let sums = cells.sums(of: capacity)
         let most = sums.indices.filter { !cells.isExcluded($0) }.map { sums[$0] }.max() ?? 0
         let wanted = min(leaf.pods.count, most)
         return wanted >= minimum ? wanted : nil
-    }
-
-    private static func sums(_ capacity: [Int32], _ cells: TopologyCells) -> [Int] {
-        var sums = [Int](repeating: 0, count: cells.count)
-        for (node, cell) in cells.cellByNode.enumerated() where cell >= 0 { sums[Int(cell)] += Int(capacity[node]) }
-        return sums
     }
 
     /// The best cell with enough capacity for the members. The order is: fewest domains needed, then least unused
@@ -55,7 +49,7 @@ extension GangSearch {
     private func bestCell(
         of cells: TopologyCells, for wanted: Int, _ capacity: [Int32], _ state: inout SolverState
     ) -> Int? {
-        let sums = Self.sums(capacity, cells)
+        let sums = cells.sums(of: capacity)
         let able = sums.indices.filter { sums[$0] >= wanted && !cells.isExcluded($0) }
         guard able.count > 1 else { return able.first }
         var nodesByCell = [[Int]](repeating: [], count: cells.count)

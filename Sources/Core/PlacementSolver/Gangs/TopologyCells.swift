@@ -79,4 +79,13 @@ struct TopologyCells {
     func nodes(of cell: Int) -> NodeBitset {
         NodeBitset(capacity: self.cellByNode.count) { self.cellByNode[$0] == Int32(cell) }
     }
+
+    /// Adds up a number for each node, by cell.
+    func sums(of values: [Int32]) -> [Int] {
+        var sums: [Int] = [Int](repeating: 0, count: self.count)
+        for (cell, value) in zip(self.cellByNode, values) where value != 0 && cell >= 0 {
+            sums[Int(cell)] += Int(value)
+        }
+        return sums
+    }
 }

@@ -51,6 +51,7 @@ struct PreemptionSearch {
             if let node { return state.fit(pod, on: node) != nil }
             return state.bestNode(for: pod) != nil
         case .group(let top):
+            if let counter = GangCounter(top, Self.query, &state) { return counter.fits }
             let start = state.checkpoint
             defer { state.rollback(to: start) }
             if case .satisfied(let placed) = state.placeGroup(top, Self.query) { return !placed.isEmpty }

@@ -100,9 +100,7 @@ extension PlanningCycle {
                 if let fits = key.flatMap({ known[$0] }) { return !fits }
                 guard trialsLeft > 0 else { return false }
                 trialsLeft -= 1
-                let start = state.checkpoint
-                defer { state.rollback(to: start) }
-                let fits = !unit.subject.place(on: &state).isEmpty
+                let fits = PreemptionSearch.fits(unit.subject, on: &state)
                 if let key { known[key] = fits }
                 return !fits
             }

@@ -138,7 +138,7 @@ extension PlanningCycle {
         if let found, !isOvertaken, found.places.allSatisfy({ search.favoured.contains($0.node) }) { return found }
         let own = near.filter(search.favoured.contains)
         let isDisplaced =
-            found == nil || isOvertaken || self.reservations.trying(on: &self.state) { search.run(on: own, &$0) } == nil
+            found == nil || isOvertaken || !self.reservations.trying(on: &self.state) { search.succeeds(on: own, &$0) }
         guard isDisplaced, !nodes.isEmpty, self.holds.searchesLeft > 0 else { return found }
         var searchesLeft = self.holds.searchesLeft
         _ = self.holds.hopeless.attempt(search.unit, in: &self.state) { [reservations = self.reservations] state in

@@ -32,14 +32,24 @@ struct ReservationSearch {
 
     /// - Parameter nodes: The nodes whose pods may be awaited. Capacity that is free counts on every node.
     /// - Returns: Nil if the workload does not fit even after all these pods have ended.
-    /// - Complexity: O(*p* log *p*) for *p* pods on `nodes`, and O(log *p*) trial placements.
+    /// - Complexity: O(*p* log *p*) for *p* pods on `nodes`, and O(log *p*) trial placements. A gang that can be
+    ///   counted needs one.
     func run(on nodes: [Int], _ state: inout SolverState) -> Result? {
         let ending = self.endingPods(on: self.addingExclusiveGangs(to: nodes, state), state)
-        guard let soonest = self.firstFit(after: ending[...], &state, where: { _ in true }) else { return nil }
+        guard let soonest = self.soonestFit(after: ending, &state) else { return nil }
         let best = self.closerFit(than: soonest, after: ending, &state) ?? soonest
         return Result(
             places: self.keepingNominations(best.places, &state),
             awaited: Self.pods(of: ending[..<best.enough], inTheWayOf: best.places, &state))
+    }
+
+    /// Whether `run` would find places.
+    func succeeds(on nodes: [Int], _ state: inout SolverState) -> Bool {
+        let ending = self.endingPods(on: self.addingExclusiveGangs(to: nodes, state), state)
+        guard let counter = self.counter(&state) else { return self.soonestFit(after: ending, &state) != nil }
+        let start = state.checkpoint
+        defer { state.rollback(to: start) }
+        return Self.release(ending, until: counter, &state) != nil
     }
 
     private func isExclusive(in state: SolverState) -> Bool {
@@ -58,7 +68,8 @@ struct ReservationSearch {
     private static func pods(
         of ending: ArraySlice<Ending>, inTheWayOf places: [(pod: Int, node: Int)], _ state: inout SolverState
     ) -> [Int] {
-        let nodes = Set(places.map(\.node))
+        var nodes = NodeBitset(capacity: state.nodeCount)
+        for place in places { nodes.insert(place.node) }
         var domains: [TopologyAxis: Set<Int32>] = [:]
         for (pod, node) in places {
             for axis in state.exclusiveAxes(of: pod) {
@@ -67,14 +78,45 @@ struct ReservationSearch {
         }
         return ending.filter { entry in
             nodes.contains(entry.node)
-                || state.exclusiveAxes(of: entry.pod).contains {
-                    domains[$0]?.contains(state.domainNumber(of: entry.node, on: $0)) == true
-                }
+                || !domains.isEmpty
+                    && state.exclusiveAxes(of: entry.pod).contains {
+                        domains[$0]?.contains(state.domainNumber(of: entry.node, on: $0)) == true
+                    }
         }.map(\.pod)
     }
 
     /// The places that the workload gets once the first `enough` pods have ended.
     private typealias Fit = (enough: Int, places: [(pod: Int, node: Int)])
+
+    private func soonestFit(after ending: [Ending], _ state: inout SolverState) -> Fit? {
+        guard let counter = self.counter(&state) else { return self.firstFit(after: ending[...], &state) { _ in true } }
+        let start = state.checkpoint
+        defer { state.rollback(to: start) }
+        guard let enough = Self.release(ending, until: counter, &state), case let places = self.place(&state),
+            !places.isEmpty
+        else { return nil }
+        return (enough, places)
+    }
+
+    private func counter(_ state: inout SolverState) -> GangCounter? {
+        if case .group(let top) = self.unit.subject { GangCounter(top, PreemptionSearch.query, &state) } else { nil }
+    }
+
+    /// Removes the pods in their order until the gang fits, and returns how many that took. Nil if all are too few.
+    private static func release(
+        _ ending: [Ending], until counter: consuming GangCounter, _ state: inout SolverState
+    ) -> Int? {
+        for (position, entry) in ending.enumerated() {
+            state.release(entry.pod)
+            counter.recount(entry.node, state)
+            if counter.fits { return position + 1 }
+        }
+        return nil
+    }
+
+    private func place(_ state: inout SolverState) -> [(pod: Int, node: Int)] {
+        self.unit.subject.place(on: &state).compactMap { pod in state.node(of: pod).map { (pod, $0) } }
+    }
 
     /// A fit in the fewest possible racks that is expected no later than `fit`. Nil if there is none, or if `fit` is one
     /// already. Idle nodes in other racks can then run other work.
@@ -84,12 +126,15 @@ struct ReservationSearch {
         guard fit.places.count > 1, noLater.count > fit.enough, let racks = Racks(for: fit.places[0].pod, &state),
             racks.areSpread(fit.places.map(\.node))
         else { return nil }
-        return self.firstFit(after: noLater, &state) { !racks.areSpread($0) }
+        return self.firstFit(after: noLater, beyond: fit.enough, &state) { !racks.areSpread($0) }
     }
 
     /// Removes the pods in their order until the workload gets nodes that suit. All changes are rolled back.
+    ///
+    /// - Parameter tooFew: The removal of this many pods is known not to be enough.
     private func firstFit(
-        after ending: ArraySlice<Ending>, _ state: inout SolverState, where suit: ([Int]) -> Bool
+        after ending: ArraySlice<Ending>, beyond tooFew: Int = 0, _ state: inout SolverState,
+        where suit: ([Int]) -> Bool
     ) -> Fit? {
         let start = state.checkpoint
         defer { state.rollback(to: start) }
@@ -103,7 +148,7 @@ struct ReservationSearch {
             for entry in ending[gone..<count] { state.release(entry.pod) }
             if isExclusive { state.reclaimExclusiveDomains() }
             let emptied = state.checkpoint
-            let places = self.unit.subject.place(on: &state).compactMap { pod in state.node(of: pod).map { (pod, $0) } }
+            let places = count > tooFew ? self.place(&state) : []
             if !places.isEmpty, suit(places.map(\.1)) {
                 best = (count, places)
                 state.rollback(to: before)
@@ -177,8 +222,12 @@ struct ReservationSearch {
     private func keepingNominations(
         _ places: [(pod: Int, node: Int)], _ state: inout SolverState
     ) -> [(pod: Int, node: Int)] {
-        let kinds = Set(places.map { [state.independentShape(of: $0.pod), state.groups.leafByPod[$0.pod]] })
-        guard kinds.count == 1, kinds.first?.contains(nil) == false else { return places }
+        guard let first = places.first?.pod, let shape = state.independentShape(of: first),
+            places.allSatisfy({
+                state.groups.leafByPod[$0.pod] == state.groups.leafByPod[first]
+                    && state.independentShape(of: $0.pod) == shape
+            })
+        else { return places }
         var openCounts = Dictionary(places.map { ($0.node, 1) }, uniquingKeysWith: +)
         func take(_ node: Int) -> Bool {
             guard let count = openCounts[node], count > 0 else { return false }

@@ -1,0 +1,70 @@
+import SchedulingModel
+
+/// Tells by counting whether a gang fits, without a trial placement.
+///
+/// It suits the usual training job: all members are equal, pending and needed, and they are one segment or several equal
+/// ones. A segment may require one domain.
+package struct GangCounter {
+    private let rule: ShapeRule
+    private let segmentSize: Int
+    /// One cell must hold each segment.
+    private let cells: TopologyCells
+    private var capacityByNode: [Int32]
+    private var capacityByCell: [Int]
+    /// Negative if more segments would fit.
+    private var missingSegmentCount: Int
+
+    /// Nil if only a search can tell.
+    ///
+    /// - Complexity: O(*m* + *n*) for *m* members and *n* nodes.
+    package init?(_ top: Int, _ query: GangQuery = GangQuery(), _ state: inout SolverState) {
+        let children: [Int] = state.groups.childrenByGroup[top]
+        let segments: [Int] = children.isEmpty ? [top] : children
+        guard query.minMember == nil, Self.areEqual(segments, of: top, in: state.groups),
+            case let pods = state.groups.pods(below: top), pods.allSatisfy({ state.isPlaceable($0) }),
+            let leaf = CountableLeaf(run: pods, &state), pods.allSatisfy({ state.shape(of: $0) == leaf.shape }),
+            state.classes.shapes[leaf.shape].isCountable,
+            // A shared MIG device may have a free slot, but no free memory.
+            state.snapshot.pods[pods[0]].deviceRequests.allSatisfy({ $0.kind == .whole })
+        else { return nil }
+        var nodes: NodeBitset = state.classes.shapes[leaf.shape].allowedNodes
+        if let allowed = query.nodes { nodes.formIntersection(allowed) }
+        self.rule = state.classes.rules[leaf.shape]
+        self.segmentSize = pods.count / segments.count
+        self.cells = GangSearch(query: query, top: top).requiredCells(segments[0], in: nodes, &state)
+        self.capacityByNode = leaf.countedCapacity(in: nodes, state)
+        self.capacityByCell = self.cells.sums(of: self.capacityByNode)
+        self.missingSegmentCount = segments.count
+        for capacity in self.capacityByCell { self.missingSegmentCount -= capacity / self.segmentSize }
+    }
+
+    private static func areEqual(_ segments: [Int], of top: Int, in tree: borrowing GroupTree) -> Bool {
+        let size: Int = tree.membersByGroup[segments[0]].count
+        if segments[0] != top {
+            let gang: PodGroup = tree.groups[top]
+            guard gang.minMember == segments.count, gang.minPods <= size * segments.count, gang.requiredAxis == nil,
+                gang.problem == nil, tree.membersByGroup[top].isEmpty
+            else { return false }
+        }
+        for segment in segments {
+            guard tree.childrenByGroup[segment].isEmpty, tree.membersByGroup[segment].count == size,
+                tree.groups[segment].minMember == size, tree.groups[segment].problem == nil,
+                tree.groups[segment].exclusiveAxis == nil,
+                tree.groups[segment].topology == tree.groups[segments[0]].topology
+            else { return false }
+        }
+        return true
+    }
+
+    package var fits: Bool { self.missingSegmentCount <= 0 }
+
+    /// Follows a change of the node's pods.
+    package mutating func recount(_ node: Int, _ state: borrowing SolverState) {
+        let cell: Int = Int(self.cells.cellByNode[node])
+        guard cell >= 0 else { return }
+        let capacity: Int32 = Int32(state.countedCapacity(of: self.rule, on: node))
+        self.missingSegmentCount += self.capacityByCell[cell] / self.segmentSize
+        self.capacityByCell[cell] += Int(capacity - exchange(&self.capacityByNode[node], with: capacity))
+        self.missingSegmentCount -= self.capacityByCell[cell] / self.segmentSize
+    }
+}
