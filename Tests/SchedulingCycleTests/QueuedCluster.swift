@@ -57,9 +57,10 @@ struct QueuedCluster {
             nodes: self.nodes, pods: self.pods, groups: self.groups, topology: self.topology, budgets: self.budgets)
     }
 
-    func plan() throws -> Plan {
+    func plan(detail: PlanDetail = .reasons) throws -> Plan {
         var configuration = PlannerConfiguration()
         (configuration.preempts, configuration.queue) = (true, self.policy)
+        configuration.detail = detail
         configuration.foreignPods = self.foreignPods
         let plan = try Planner(configuration: configuration).plan(self.snapshot, atSeconds: Self.now)
         #expect(plan.setAside.isEmpty)

@@ -204,4 +204,14 @@ struct ReservationTests {
         }
         #expect(reservationCount > 0)
     }
+
+    @Test("a plan with less detail has the same decisions and the same queue", arguments: [PlanDetail.queue, .starts])
+    func lessDetail(_ detail: PlanDetail) throws {
+        var cluster = Self.draining()
+        cluster.wait("small", 1, hours: 1)
+        let (full, brief) = (try cluster.plan(), try cluster.plan(detail: detail))
+        #expect(brief.reservations == full.reservations && brief.pending.map(\.pod) == full.pending.map(\.pod))
+        #expect(brief.queue.map(\.position) == full.queue.map(\.position))
+        #expect((brief.entry("small")?.start == full.entry("small")?.start) == (detail == .starts))
+    }
 }

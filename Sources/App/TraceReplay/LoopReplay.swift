@@ -1,5 +1,5 @@
 package import ControlLoop
-import SchedulingCycle
+package import SchedulingCycle
 import SchedulingModel
 
 /// A world in which time passes in whole seconds, and calls succeed at once.
@@ -9,6 +9,7 @@ package protocol LoopReplay: LoopWorld {
     var needsAnalysis: Bool { get }
     /// The pause after an analysis that is made now.
     var analysisPauseSeconds: Int64 { get }
+    var analysisDetail: PlanDetail { get }
 
 }
 
@@ -35,11 +36,14 @@ extension LoopReplay {
         return next.map { max($0, self.now + 1) }
     }
 
+    package var analysisDetail: PlanDetail { .reasons }
+
     package var nowMillis: Int64 { self.now * 1000 }
 
     package mutating func analysis() -> Analysis? {
         guard self.needsAnalysis, self.nextAnalysisSeconds <= self.now else { return nil }
         self.nextAnalysisSeconds = self.now + self.analysisPauseSeconds
-        return self.loop.takeAnalysisRequest(atMillis: self.nowMillis)?.run()
+        let detail: PlanDetail = self.analysisDetail
+        return self.loop.takeAnalysisRequest(atMillis: self.nowMillis)?.run(detail: detail)
     }
 }

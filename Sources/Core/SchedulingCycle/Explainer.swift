@@ -66,8 +66,7 @@ struct Explainer {
         return true
     }
 
-    mutating func explain(_ pod: Int, refusedBy state: SolverState) {
-        var state = state
+    mutating func explain(_ pod: Int, refusedBy state: inout SolverState) {
         let key = RefusalKey(pod, &state)
         self.lastRefusals[key] = state.checkpoint
         if let known = self.knownRefusals[key] {
@@ -75,7 +74,9 @@ struct Explainer {
             return
         }
         self.diagnosisCount += 1
-        self.note([pod], self.configuration.explains ? self.explanation(of: pod, refusedBy: state) : Self.unexplained)
+        self.note(
+            [pod],
+            self.configuration.detail == .reasons ? self.explanation(of: pod, refusedBy: state) : Self.unexplained)
         self.knownRefusals[key] = self.answerByPod[pod]
     }
 
@@ -98,7 +99,10 @@ struct Explainer {
     // MARK: Gangs
 
     mutating func explain(_ outcome: GangOutcome, of group: Int, _ pods: [Int], refusedBy state: SolverState) {
-        guard self.configuration.explains else { return }
+        guard self.configuration.detail == .reasons else {
+            if self.configuration.detail > .decisions { self.note(pods, Self.unexplained) }
+            return
+        }
         if case .satisfied = outcome {
             return self.explainLeftOver(pods, of: group, refusedBy: state)
         }

@@ -16,7 +16,7 @@ package struct PackingTrial {
 
     package init(_ snapshot: ClusterSnapshot, configuration: PlannerConfiguration) {
         var configuration = configuration
-        configuration.explains = false
+        configuration.detail = .decisions
         configuration.recountsEachStep = false
         configuration.searchesFixes = false
         configuration.preempts = false

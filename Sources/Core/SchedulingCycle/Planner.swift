@@ -53,7 +53,9 @@ public struct Planner: Sendable {
         let facts = Self.prepared(facts)
         let verifier = PlacementVerifier(snapshot: facts.snapshot)
         return try self.plan(facts, atSeconds: now) { plan in
-            verifier.violations(in: plan) + verifier.violations(ofReservationsIn: plan, atSeconds: now)
+            (self.configuration.detail == .reasons
+                ? verifier.violations(in: plan) : verifier.violations(ofDecisionsIn: plan))
+                + verifier.violations(ofReservationsIn: plan, atSeconds: now)
         }
     }
 

@@ -29,12 +29,23 @@ public struct PlannerConfiguration: Hashable, Sendable {
     /// The step limit of the gangs' searches for victims in one plan; single pods have eight times as many. A step is one
     /// trial placement; a gang counts as twenty. One search gets at most an eighth. See `Plan.summary.searchLimitReached`.
     public var preemptionStepLimit = 40_000
-    /// Whether to find out why pods stay pending. Only `Placer` does without.
-    var explains = true
+    package var detail: PlanDetail = .reasons
     /// Whether a debug build recounts the solver's state after each placement, which takes quadratic time.
     var recountsEachStep = true
     /// Whether a plan computes fill plans and repacks nodes for its own pending pods. If not, it places them one by one.
     package var computesFillPlans = true
 
     public init() {}
+}
+
+/// How much a plan says about the work that waits. Each level includes those before it.
+package enum PlanDetail: Comparable, Sendable {
+    /// Only assignments, preemptions and reservations.
+    case decisions
+    /// The pending pods, and the queue with its order and obstacles.
+    case queue
+    /// When each workload of the queue is expected to start.
+    case starts
+    /// Why each pod is pending, and which free devices it could use.
+    case reasons
 }

@@ -158,7 +158,7 @@ struct PlanningCycle {
     private mutating func placeSingle(_ pod: Int) -> Bool {
         if self.explainer.reuseRefusal(of: pod, by: &self.state) { return false }
         guard let candidate = self.state.bestNode(for: pod) else {
-            self.explainer.explain(pod, refusedBy: self.state)
+            self.explainer.explain(pod, refusedBy: &self.state)
             return false
         }
         self.place(pod, candidate)
@@ -212,7 +212,7 @@ struct PlanningCycle {
         plan.pending = pending.entries
         plan.summary = self.summary(before: before)
         plan.summary.pendingPods = plan.pending.count
-        self.addFreeCapacity(for: pending.pods, to: &plan)
+        if self.configuration.detail == .reasons { self.addFreeCapacity(for: pending.pods, to: &plan) }
         self.addQueue(to: &plan)
         return plan
     }

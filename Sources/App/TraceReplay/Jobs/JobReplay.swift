@@ -1,6 +1,6 @@
 import CapacityPlanner
 package import ControlLoop
-import SchedulingCycle
+package import SchedulingCycle
 import SchedulingModel
 
 /// Replays jobs through the controller's loop. This type plays the API server, the kubelets and the jobs' controllers.
@@ -155,6 +155,12 @@ package struct JobReplay: LoopReplay {
         return self.hurriesUntilSeconds <= self.now ? self.calmSecondsBetweenAnalyses : Self.secondsBetweenAnalyses
     }
 
+    /// A replay prints no reasons, and only the first estimate of each job.
+    package var analysisDetail: PlanDetail {
+        guard self.cloud == nil, self.script == nil else { return .reasons }
+        return self.attempts.keys.contains { self.outcomes[$0].lacksEstimate } ? .starts : .queue
+    }
+
     package mutating func perform(_ action: PoolAction) {
         if case .mark(let pod, _) = action.kind, let job = self.jobByPod[pod.key] {
             self.attempts[job]?.hasNotice = true
@@ -197,12 +203,11 @@ package struct JobReplay: LoopReplay {
     }
 
     private mutating func noteEstimates() {
-        guard let published = self.loop.published, published.cycle != self.lastPublishedCycle else { return }
+        guard self.loop.published?.cycle != self.lastPublishedCycle, let published = self.loop.published else { return }
         self.lastPublishedCycle = published.cycle
         for entry in published.plan.queue {
             guard case .estimate(let earliest, let latest) = entry.start, earliest <= latest,
-                let job = entry.pods.first.flatMap({ self.jobByPod[$0] }), self.outcomes[job].runs.isEmpty,
-                self.outcomes[job].estimatedStart == nil
+                let job = entry.pods.first.flatMap({ self.jobByPod[$0] }), self.outcomes[job].lacksEstimate
             else { continue }
             self.outcomes[job].estimatedStart = (earliest - Self.epochSeconds)...(latest - Self.epochSeconds)
             self.outcomes[job].likelyStart = entry.likelySeconds.map { $0 - Self.epochSeconds }
@@ -457,6 +462,10 @@ package struct JobReplay: LoopReplay {
         self.jobByPod[pod.state.key] = nil
         self.events.append(.podRemoved(pod.state.key, uid: pod.uid))
     }
+}
+
+extension JobOutcome {
+    fileprivate var lacksEstimate: Bool { self.runs.isEmpty && self.estimatedStart == nil }
 }
 
 /// The loop broke a rule of the replay. This is a bug in Berth, unless the limits of pools keep a job from starting.

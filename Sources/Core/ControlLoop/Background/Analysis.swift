@@ -1,5 +1,5 @@
 import PlacementSolver
-import SchedulingCycle
+package import SchedulingCycle
 import SchedulingModel
 
 /// The slow half of a cycle: the plan of the whole cluster with its reasons and fixes, and the survey of what to buy,
@@ -53,8 +53,9 @@ package struct AnalysisRequest: Sendable {
     let isNews: Bool
     let time: Instant
 
+    /// - Parameter detail: At least `queue`. Purchases, bookings and pods with a gate need `reasons`.
     /// - Complexity: At least one plan of the whole cluster.
-    package func run() -> Analysis {
+    package func run(detail: PlanDetail = .reasons) -> Analysis {
         var loop = self.loop
         loop.revisePrecautions()
         let changes = loop.updateSnapshot(self.time)
@@ -62,6 +63,7 @@ package struct AnalysisRequest: Sendable {
         var configuration = loop.plannerConfiguration
         // The placer has taken what fits, so there is no batch to pack. A dry run shows the batch as `berth plan` does.
         configuration.computesFillPlans = loop.configuration.isDryRun
+        configuration.detail = detail
         var outcome: PlanOutcome
         do throws(RefusedPlan) {
             let seconds = loop.configuration.wallTime(at: self.time).seconds

@@ -49,7 +49,7 @@ package struct Placer: Sendable {
 
     package init(configuration: PlannerConfiguration) {
         var configuration = configuration
-        configuration.explains = false
+        configuration.detail = .decisions
         configuration.searchesFixes = false
         configuration.computesFillPlans = false
         self.configuration = configuration

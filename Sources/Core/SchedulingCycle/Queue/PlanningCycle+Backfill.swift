@@ -117,7 +117,7 @@ extension PlanningCycle {
 
     /// Tells the units that only a reservation keeps from starting whose reservation that is.
     mutating func explainReservedCapacity(to units: [DemandUnit]) {
-        guard self.configuration.explains, !units.isEmpty else { return }
+        guard self.configuration.detail == .reasons, !units.isEmpty else { return }
         // A preemptor is about to start, so its capacity counts as in use.
         let holds = self.holds.all.enumerated().filter { $0.element.cause != .preemption }
         guard !holds.isEmpty else { return }

@@ -12,6 +12,10 @@ extension PlanningCycle {
         let inLine = waiting.indices.filter { [nil, .awaitsTermination].contains(waiting[$0].obstacle) }
         let places = QueuePlaces(inLine.map { ($0, waiting[$0].nodes, devices($0)) })
         let (holderStarts, reserved) = self.addStartsOfHolders(among: waiting, to: &queue)
+        for (position, ahead) in places.ahead {
+            (queue[position].position, queue[position].ahead) = (ahead.count + 1, ahead.last)
+        }
+        guard self.configuration.detail >= .starts else { return }
         let held = reserved + self.standIns(aheadOf: waiting)
         let nodeCount = self.state.nodeCount
         var idle = IdlePlaces()
@@ -30,7 +34,6 @@ extension PlanningCycle {
             var smallDevices = 0.0
             for position in workloads {
                 guard let ahead = places.ahead[position] else { continue }
-                (queue[position].position, queue[position].ahead) = (ahead.count + 1, ahead.last)
                 let (unit, (count, size)) = (waiting[position].unit, self.neededPods(of: waiting[position].unit))
                 var start = holderStarts[position] ?? Delay()
                 if holderStarts[position] == nil, waiting[position].obstacle == nil {

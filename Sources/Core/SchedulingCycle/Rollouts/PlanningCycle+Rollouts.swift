@@ -5,7 +5,7 @@ extension PlanningCycle {
     /// Sets the fix of each pending pod that waits for capacity which old pods of its own workload hold. It also runs if
     /// no other fixes are searched, because no node is bought for a pod that its rollout will make room for.
     mutating func explainRollouts() {
-        guard self.configuration.explains else { return }
+        guard self.configuration.detail == .reasons else { return }
         let pods = self.snapshot.pods
         let patient = Set(self.reservations.pods + self.reservations.patientPods)
         let waiting = self.state.podsWithoutNode().filter { pod in

@@ -81,7 +81,7 @@ extension PlanningCycle {
     /// Evicts the cheapest borrowers whose capacity lets the unit start.
     private mutating func reclaim(for unit: DemandUnit, from excess: ExcessLedger) -> Bool {
         guard !excess.isEmpty, let time = self.rules.reclaimSeconds(of: unit.ticket),
-            time <= self.rules.now || self.configuration.explains || self.mayPreemptNow(unit),
+            time <= self.rules.now || self.configuration.detail > .decisions || self.mayPreemptNow(unit),
             self.preemption.steps.allowance(for: unit.subject) > 0,
             !self.isAlreadySatisfied(unit), case let key = WorkloadKey(unit, &self.state),
             key.map(self.guarantees.hopeless.contains) != true
