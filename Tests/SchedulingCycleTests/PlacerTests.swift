@@ -203,4 +203,27 @@ struct PlacerTests {
         pods.removeAll { pod in pod.group.map { key in !groups.contains { $0.key == key } } ?? false }
         return ClusterSnapshot(nodes: nodes, pods: pods, groups: groups, topology: SmallWorld.topology)
     }
+
+    @Test("a reservation is planned again only if its nodes have changed", arguments: [("n1", 0), ("n0", 1)])
+    func reservationRests(node: String, trials: Int) throws {
+        var queued = QueuedCluster(nodes: 2)
+        queued.run("job", 4, on: "n0")
+        queued.run("service", 4, on: "n1") { $0.runTime.isService = true }
+        queued.gang("g", nodes: 1, hours: 48)
+        var cluster = try queued.placer().cluster
+        let before = cluster.placer.trialCount
+        try cluster.change { $0.pods = [.gpu("new", count: 1, on: node)] }
+        #expect(cluster.placer.trialCount - before == trials)
+        #expect(cluster.reservations.map(\.awaitedPods.count) == [1 + trials])
+    }
+
+    @Test("a pod that replaces one of its name does not inherit the reservation")
+    func reservationEnds() throws {
+        var queued = QueuedCluster(nodes: 1)
+        queued.run("job", 4, on: "n0")
+        queued.wait("large", 8, hours: 48)
+        var cluster = try queued.placer().cluster
+        try cluster.change { $0.removedPods = [Self.key("large")] }
+        #expect(try cluster.change { $0.pods = [.gpu("large", count: 1)] } == ["large"])
+    }
 }

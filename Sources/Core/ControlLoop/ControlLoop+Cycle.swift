@@ -87,7 +87,7 @@ extension ControlLoop {
         guard self.configuration.writesNominations, !isIdle else { return }
         // The closure would copy the whole loop.
         let own: [Preemption] = plan.preemptions.isEmpty ? [] : plan.preemptions.filter(self.isCarriedOutByBerth)
-        let (bindings, reserved) = self.admitBorrowers(
+        let (bindings, reserved) = self.view.admitBorrowers(
             on: plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.places))
         for (pod, node) in bindings {
             self.decisions.place(pod, by: Assignment(pod: pod.state.key, node: node), &self.outbox, now)

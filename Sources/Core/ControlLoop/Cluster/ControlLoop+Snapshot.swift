@@ -15,7 +15,7 @@ extension ControlLoop {
         let planned: PlannedCluster = PlannedCluster(
             view: self.view(at: now), decided: decided, unsettledGroups: self.kept.unsettledGroups,
             topologyWaits: self.topologyWaits, spotAvoidance: self.spotAvoidance,
-            nominations: self.holds.nominations, newNodeWaits: self.newNodeWaits, moves: self.moves.forGangs,
+            newNodeWaits: self.newNodeWaits, moves: self.moves.forGangs,
             preemptions: self.preemptions)
         return self.kept.update(to: planned)
     }
@@ -40,7 +40,7 @@ extension ControlLoop {
         let gathering = self.gathering.review(view)
         facts.gatheringGroups = gathering
         facts.pods = self.pinned.podsToCompare(now).union(self.decisions.refusals.keys).union(self.preemptions.pods)
-        facts.pods.formUnion(self.holds.nominations.nodes.keys)
+        facts.nominations = self.holds.nominations.nodes
         if !self.moves.forGangs.isIdle { facts.pods.formUnion(self.moves.forGangs.awaiting) }
         facts.pods.formUnion(gathering.flatMap(self.cluster.members).map(\.state.key))
         facts.closedNodes = view.closedNodes()

@@ -57,6 +57,10 @@ extension KeptSnapshot {
         var changes = SnapshotChanges()
         let (snapshot, before, decided) = (self.snapshot, self.decided, planned.decided)
         var pods = self.changedPods.union(before.pods).union(decided.pods)
+        if before.nominations != decided.nominations {
+            for (pod, node) in before.nominations where decided.nominations[pod] != node { pods.insert(pod) }
+            for pod in decided.nominations.keys where before.nominations[pod] == nil { pods.insert(pod) }
+        }
         pods.formUnion(Array(before.standIns.keys) + decided.standIns.keys)
         pods.formUnion(decided.probation.affectedPods(since: before.probation, in: planned.view.cluster))
         pods.formUnion(before.idlePods.symmetricDifference(decided.idlePods))

@@ -30,8 +30,8 @@ struct ObservedState: Sendable {
     private var podsByGroup: [PodGroupKey: Set<PodKey>] = [:]
     private var podsByService: [ServiceKey: Set<PodKey>] = [:]
 
-    /// Pods without a node that have a nomination.
-    private(set) var nominees: Set<PodKey> = []
+    /// The nominations of the pods without a node.
+    private(set) var nominees: [PodKey: NodeName] = [:]
     /// Pods that another scheduler may bind to any node at any moment.
     private(set) var rivals: Set<PodKey> = []
     private(set) var rivalsThatCannotReserve: Set<PodKey> = []
@@ -121,7 +121,7 @@ struct ObservedState: Sendable {
             self.launchers.remove(key)
         }
         let waiting = new?.state.node == nil ? new : nil
-        if waiting?.state.nominatedNode != nil { self.nominees.insert(key) } else { self.nominees.remove(key) }
+        self.nominees[key] = waiting?.state.nominatedNode
         if waiting?.isRival == true { self.rivals.insert(key) } else { self.rivals.remove(key) }
         if let waiting, waiting.isRival, !waiting.mayReserve {
             self.rivalsThatCannotReserve.insert(key)

@@ -11,7 +11,6 @@ struct PlannedCluster {
     let unsettledGroups: UnsettledGroups
     let topologyWaits: TopologyWaits
     let spotAvoidance: SpotAvoidance
-    let nominations: Nominations
     let newNodeWaits: NewNodeWaits
     let moves: MovesForGangs
     let preemptions: Preemptions
@@ -120,7 +119,7 @@ struct PlannedCluster {
         }
         if let group = state.group, self.unsettledGroups.contains(group) { state.isProtected = true }
         guard state.node == nil else { return state }
-        if let node = self.nominations[state.key] { state.nominatedNode = node }
+        if let node = self.decided.nominations[state.key] { state.nominatedNode = node }
         if self.newNodeWaits.contains(state.key) { state.queueStanding = .awaitsNewNode }
         self.moves.apply(to: &state, self.view.now)
         if self.view.configuration.isPlacedByOthers(pod) || !pod.canUseNominatedNodes { state.mayBorrow = false }

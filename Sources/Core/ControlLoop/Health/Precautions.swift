@@ -17,8 +17,8 @@ struct Precautions: Sendable {
     mutating func revise(
         _ holds: Holds, hasProbation: Bool, _ view: ClusterView
     ) -> Spares {
-        let nominated: [NodeName] = view.cluster.nominees.compactMap { view.pods[$0]?.state.nominatedNode }
-        let promised: Set<NodeName> = self.reservedNodes.union(nominated).union(holds.nominations.nodes.values)
+        let promised: Set<NodeName> = self.reservedNodes.union(view.cluster.nominees.values).union(
+            holds.nominations.nodes.values)
         let revised: Spares = holds.spares.revised(besides: promised, restarting: holds.crashed.restarting, view)
         self.probation = Probation(isActive: hasProbation, beside: revised, view)
         self.idleHolders = IdleHolders(view)

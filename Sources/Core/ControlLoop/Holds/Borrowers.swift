@@ -22,14 +22,17 @@ enum Borrowers {
 
 /// kube-scheduler binds no pod to capacity that is nominated, not even one that Berth has released to borrow it. Lifting
 /// the nomination would let in every other pod too, so Berth binds such a pod itself.
-extension PodLocations {
+extension ClusterView {
     /// Finds the released pods that the nominations of these places keep from their nodes.
     ///
     /// - Returns: The pods to bind, and the places to nominate. A node is left out while a pod that only
     ///   kube-scheduler can bind is on its way there.
     ///   The pod's own nomination keeps its part of the node meanwhile.
     func admitBorrowers(on places: [Assignment]) -> (bindings: [(ObservedPod, NodeName)], places: [Assignment]) {
-        guard !places.isEmpty else { return ([], []) }
+        guard !places.isEmpty,
+            !self.pinned.holds.isEmpty
+                || self.decisions.byPod.keys.contains(where: { self.pods[$0]?.mechanism == .gate })
+        else { return ([], places) }
         let arriving = Set(places.map(\.node)).flatMap(self.pods(on:))
             .filter { $0.state.node == nil && ($0.mechanism == .gate || $0.isPinnedByUs) }
         guard !arriving.isEmpty else { return ([], places) }

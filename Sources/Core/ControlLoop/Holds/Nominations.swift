@@ -21,12 +21,18 @@ struct Nominations: Sendable {
     /// - Parameter reserved: Those of `places` that are for the queue's reservations.
     mutating func replace(by places: [Assignment], reserved: [Assignment], _ view: ClusterView, _ outbox: inout Outbox)
     {
+        let before: [PodKey: NodeName] = self.nodes
+        // An unchanged table keeps its storage, so that the next snapshot need not compare its entries.
+        if places.count != before.count || places.contains(where: { before[$0.pod] != $0.node }) {
+            self.nodes = Dictionary(places.map { ($0.pod, $0.node) }) { $1 }
+        }
+        var differing: [PodKey] = view.cluster.nominees.keys.filter { self.nodes[$0] == nil }
+        for (key, node) in self.nodes where view.cluster.nominees[key] != node { differing.append(key) }
+        guard !differing.isEmpty else { return }
         // kube-scheduler clears the nomination whenever it tries such a pod. The extender keeps the reservation
         // without it.
         let writtenOnce: Set<PodKey> = Set(reserved.map(\.pod).filter { view.pods[$0]?.mechanism == .scheduler })
-        let before: [PodKey: NodeName] = exchange(
-            &self.nodes, with: Dictionary(places.map { ($0.pod, $0.node) }) { $1 })
-        for key in view.cluster.nominees.union(self.nodes.keys).sorted() {
+        for key in differing.sorted() {
             guard let pod = view.pods[key], pod.state.node == nil, view.decisions.assignment(of: key) == nil,
                 self.mayChangeNomination(pod, before: before[key], view)
             else { continue }

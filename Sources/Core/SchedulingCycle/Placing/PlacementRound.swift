@@ -12,8 +12,16 @@ struct PlacementRound {
     private(set) var patientPods: [PodKey] = []
     private(set) var victimBounds = VictimBounds()
 
-    /// A round that decides nothing.
-    init() {}
+    /// Whether every reservation is isolated. See `PlanningCycle.isolatedHolds()`.
+    private(set) var hasIsolatedReservations = false
+
+    /// A round that decides nothing new.
+    init(keeping reservations: [Reservation] = []) {
+        self.plan.reservations = reservations
+        for reservation in reservations {
+            for place in reservation.places { self.nodes[place.pod] = place.node }
+        }
+    }
 
     /// Decides in the storage of `facts`, and rolls the decisions back.
     ///
@@ -24,9 +32,13 @@ struct PlacementRound {
         excerpt: ([Assignment], [PodKey]) -> ClusterSnapshot
     ) throws(RefusedPlan) {
         let snapshot = facts.snapshot
-        func verify(_ plan: Plan) -> [Violation] {
-            // Unchanged reservations were verified when they were made.
-            let reserves = plan.queueReservations != memory.reservations
+        var isIsolated: [Bool] = []
+        func verify(_ whole: Plan) -> [Violation] {
+            // Unchanged reservations were verified when they were made. If any has changed, only the isolated ones among them are left out.
+            var plan = whole
+            plan.reservations = zip(whole.reservations, isIsolated).filter { !$1 || !memory.reservations.contains($0) }
+                .map(\.0)
+            let reserves = !plan.reservations.isEmpty && whole.queueReservations != memory.reservations
             let places =
                 plan.assignments
                 + (reserves ? plan.reservations.flatMap(\.places) : plan.preemptions.flatMap(\.reservations))
@@ -44,7 +56,7 @@ struct PlacementRound {
             if let counts = memory.evictableCounts { cycle.preemption.lowestPriority = counts.keys.min() }
             cycle.placeDemand(without: containment)
             self.victimBounds = cycle.memory.victimBounds
-            self.nodes = [:]
+            self.nodes = Dictionary(minimumCapacity: cycle.placedPods.count + cycle.reservations.pods.count)
             for pod in cycle.placedPods + cycle.reservations.pods {
                 self.nodes[snapshot.pods[pod].key] = cycle.state.node(of: pod).map { snapshot.nodes[$0].name }
             }
@@ -52,6 +64,8 @@ struct PlacementRound {
             var ranks = MemberRanks(cycle.state.groups)
             var plan = Plan(assignments: cycle.assignments(&ranks))
             plan.reservations = cycle.heldReservations
+            isIsolated = cycle.isolatedHolds()
+            self.hasIsolatedReservations = !isIsolated.contains(false)
             plan.spreadGangs = cycle.spreadGangs()
             cycle.state.expectLater(cycle.reservations.pods, false)
             swap(&facts, &cycle.state)

@@ -17,6 +17,7 @@ package struct Placer: Sendable {
     private var backlog = Backlog()
     private var gain = CapacityGain()
     private var keeper = ReservationKeeper()
+    private var resting: RestingRound?
     private var shares: OwnerShares
     /// See `QueueMemory.evictableCounts`.
     private var evictableCounts: [Int32: Int] = [:]
@@ -26,8 +27,7 @@ package struct Placer: Sendable {
     private var hasRetries = false
     /// The number of plans in a row that have left out `overtakingWorkloads`.
     private var heldRounds = 0
-    /// The pods without a node that are in `state`.
-    private var admitted: [PodKey: PodState] = [:]
+    private var admitted = AdmittedPods()
     private var admittedGroups = AdmittedGroups()
     /// The nodes that the last plan assigned or reserved.
     private var plannedNodes: [PodKey: NodeName] = [:]
@@ -71,6 +71,7 @@ package struct Placer: Sendable {
         (facts.groups, facts.changedGroups, facts.removedGroups) = (nil, [], [])
         self.noteGroups(changes)
         self.noteNodes(changes)
+        if changes.budgets != nil { self.resting = nil }
         for pod in changes.pods { self.replace(pod.key, by: pod, &facts) }
         for key in changes.removedPods { self.replace(key, by: nil, &facts) }
         self.update(with: facts)
@@ -123,6 +124,9 @@ package struct Placer: Sendable {
             self.directory[unbound: key] ?? self.state.snapshot.podIndex(of: key).map { self.state.snapshot.pods[$0] }
         self.directory.replace(key, old, by: new)
         self.gain.note(from: old, to: new)
+        if self.resting?.isDisturbed(by: old) == true || self.resting?.isDisturbed(by: new) == true {
+            self.resting = nil
+        }
         // Whether a Job may borrow can depend on the guaranteed work in the backlog.
         if old == nil, !self.configuration.queue.guarantees.isEmpty, let new,
             new.isBriefJob || new.jobRetries?.lossCount ?? 0 > 0
@@ -140,10 +144,8 @@ package struct Placer: Sendable {
         if oldGang != newGang { self.admittedGroups.noteChange(of: [oldGang, newGang].compactMap(\.self)) }
         if let new, new.node != nil {
             facts.pods.append(new)
-            self.admitted[key] = nil
         } else if let old, old.node != nil {
-            // `update` removes the pod from the state, unless it is active.
-            self.admitted[key] = old
+            self.admitted.noteUnbound(old)
         }
     }
 
@@ -157,6 +159,7 @@ package struct Placer: Sendable {
     private mutating func activate(_ workload: Workload) {
         self.backlog.remove(workload)
         self.keeper.noteChange(of: workload)
+        self.admitted.noteChange(of: workload)
         self.active.insert(workload)
     }
 
@@ -164,21 +167,8 @@ package struct Placer: Sendable {
     /// the active workloads.
     private mutating func update(with facts: SnapshotChanges) {
         var changes = facts
-        var pods: [PodKey: PodState] = [:]
-        var gangs: Set<PodGroupKey> = []
-        for workload in self.active {
-            let members = self.directory.unboundPods(of: workload)
-            guard members.contains(where: \.takesPartInPlacing) else {
-                self.active.remove(workload)
-                continue
-            }
-            if case .gang(let gang) = workload { gangs.insert(gang) }
-            for pod in members { pods[pod.key] = pod }
-        }
-        changes.pods += pods.values.filter { self.admitted[$0.key] != $0 }
-        changes.pods.sort { $0.key < $1.key }
-        changes.removedPods = self.admitted.keys.filter { pods[$0] == nil }
-        self.admitted = pods
+        self.admitted.update(&changes, active: &self.active, self.directory)
+        let gangs = Set(self.active.compactMap(\.gang))
         self.admittedGroups.update(&changes, of: self.state.snapshot, activeGangs: gangs, self.directory)
         guard !changes.isEmpty else { return }
         self.victimBounds.note(changes, in: self.state)
@@ -251,12 +241,26 @@ package struct Placer: Sendable {
             self.active.formUnion(held)
         }
         guard !self.active.isEmpty else { return round.plan }
-        self.trialCount += self.active.count
         var memory = self.keeper.memory
         (memory.shares, memory.evictableCounts) = (self.shares, self.evictableCounts)
         memory.victimBounds = self.victimBounds
         if self.active.contains(where: \.isGang) { self.state.prepareForGangs() }
+        if memory.isSettled, foreignPods.isEmpty, let known = self.resting?.round(for: self.active, atSeconds: now),
+            known.plan.reservations == memory.reservations
+        {
+            #if DEBUG || BERTH_CHECKS
+            let planned = try self.decide(configuration, memory, atSeconds: now)
+            precondition(
+                planned.nodes == known.nodes && Set(planned.plan.reservations) == Set(known.plan.reservations),
+                "a repeated round differs from a planned one")
+            #endif
+            round = known
+            return round.plan
+        }
+        self.trialCount += self.active.count
+        self.resting = nil
         round = try self.decide(configuration, memory, atSeconds: now)
+        if rules.policy.guarantees.isEmpty { self.resting = RestingRound(after: round, atSeconds: now) }
         self.victimBounds = round.victimBounds
         return round.plan
     }
@@ -317,10 +321,10 @@ package struct Placer: Sendable {
             if let pod = self.directory[unbound: key] { patient.insert(self.directory.workload(of: pod)) }
         }
         for workload in self.active.subtracting(patient) {
-            let pods = self.directory.unboundPods(of: workload)
+            let pods = self.admitted[workload]
             let isWaitedFor = pods.contains { round.nodes[$0.key] != nil || $0.nominatedNode != nil }
-            let pending = pods.filter { $0.schedulingPhase == .pending }
-            guard !isWaitedFor, !pending.isEmpty else { continue }
+            guard !isWaitedFor, case let pending = pods.filter({ $0.schedulingPhase == .pending }), !pending.isEmpty
+            else { continue }
             let hasStandIns = round.plan.reservations.contains { $0.workload == workload }
             let isSpecial =
                 hasStandIns
@@ -346,17 +350,5 @@ package struct Placer: Sendable {
             if let pod, !pod.keepsOthersAway { self.gain.note(node) } else { self.gain.noteEverywhere() }
         }
         if !self.gain.isEmpty { self.revisionCount += 1 }
-    }
-}
-
-extension PodState {
-    /// Whether the pod is placed by this planner, is a stand-in, or has a nomination from another scheduler.
-    fileprivate var takesPartInPlacing: Bool {
-        switch self.schedulingPhase {
-        case .pending: true
-        case .foreignScheduler: self.nominatedNode != nil
-        case .gatedElsewhere: self.standIn != nil
-        case .bound, .invalid: false
-        }
     }
 }

@@ -6,5 +6,6 @@ enum Workload: Hashable, Comparable, Sendable {
     /// A top-level group.
     case gang(PodGroupKey)
 
-    var isGang: Bool { if case .gang = self { true } else { false } }
+    var gang: PodGroupKey? { if case .gang(let gang) = self { gang } else { nil } }
+    var isGang: Bool { self.gang != nil }
 }
