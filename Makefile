@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package release lint format api bench bench-list bench-latency bench-changes bench-jobs bench-closeness bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package release lint format api bench bench-list bench-latency bench-changes bench-jobs bench-closeness bench-compare bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -87,6 +87,9 @@ bench-jobs: build #: replay the job lists in LISTS=folder and print the waits (A
 
 bench-closeness: build #: replay the job lists in LISTS=folder on racks and cliques, with and without moves (ARGS: see the script)
 	@Scripts/bench_closeness.py .build/release/berth $(LISTS) $(ARGS)
+
+bench-compare: build #: the time and memory of berth compare for a busy week on about 100 and 1,000 nodes (ARGS: see the script)
+	@Scripts/bench_compare.py .build/release/berth $(ARGS)
 
 bench-teams: build #: replay the job lists in LISTS=folder with guarantees, beside a cluster for each team
 	@Scripts/bench_teams.py .build/release/berth $(LISTS) $(ARGS)

@@ -80,13 +80,13 @@ class Node:
                 "dollarsPerHour": price, "facts": facts}
 
 
-def draw_jobs() -> list[Job]:
+def draw_jobs(scale: int = 1) -> list[Job]:
     """Uses only `random()`, whose sequence is the same in all versions of Python. All jobs end within the week."""
     draw = random.Random(1).random
     jobs = [
         Job(kind, START + int(5.5 * draw()) * DAY + int((5 + 9 * (draw() + draw())) * HOUR),
             int((0.1 + 0.9 * draw()) * kind.longest_hours * HOUR))
-        for kind in KINDS for _ in range(kind.job_count)]
+        for kind in KINDS for _ in range(scale * kind.job_count)]
     return sorted(jobs, key=lambda job: job.submit_seconds)
 
 
