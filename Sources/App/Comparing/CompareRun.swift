@@ -24,8 +24,11 @@ package enum CompareRun {
             let settings = try BerthConfiguration.read(at: configurationFile) { warnings += $0 }
             let file = try InputFile(readingFrom: path)
             let history = try History(bytes: file.bytes, path: file.name)
-            let texts = try self.texts(of: history, settings: settings, progress: progress)
-            return CommandResponse(standardOutput: texts[format] ?? "", standardError: warnings, status: .success)
+            let comparison = try Comparison(
+                history, configuration: ControlLoopConfiguration(replaying: settings), settings: settings,
+                isParallel: true, progress: progress)
+            return CommandResponse(
+                standardOutput: comparison.text(as: format), standardError: warnings, status: .success)
         } catch {
             return .failed(.badInput, ["error: \(error)"])
         }

@@ -25,10 +25,13 @@ struct Comparison {
     /// Nil before the switch.
     private(set) var result: SwitchResult?
 
-    /// - Parameter settings: Only the pools count.
+    /// - Parameters:
+    ///   - settings: Only the pools count.
+    ///   - isParallel: Whether the replays run at once. That needs more memory, so the controller runs them one after another.
     init(
         _ recorded: History, configuration: ControlLoopConfiguration,
-        settings: BerthConfiguration = BerthConfiguration(), progress: (String) -> Void = { _ in }
+        settings: BerthConfiguration = BerthConfiguration(), isParallel: Bool = false,
+        progress: (String) -> Void = { _ in }
     ) throws(JobReplayFault) {
         let history = recorded.isAfterSwitch ? recorded.dryRun ?? recorded : recorded
         let work = ObservedWork(history, settings: settings)
@@ -42,8 +45,13 @@ struct Comparison {
             }
             return Side(schedule, work)
         }
+        let background: BackgroundReplay<Schedule>? = (isParallel ? cluster.withoutSpot : nil).map { cluster in
+            BackgroundReplay { () throws(JobReplayFault) in try replay.run(on: cluster, configuration) { _ in } }
+        }
         self.berth = try side(on: cluster, "")
-        if let withoutSpot = cluster.withoutSpot {
+        if let background {
+            self.onDemand = Side(try background.wait(), work)
+        } else if let withoutSpot = cluster.withoutSpot {
             self.onDemand = try side(on: withoutSpot, " without spot")
         } else {
             self.onDemand = work.autoscaling.buys && cluster.spotZones.isEmpty ? self.berth : nil

@@ -20,7 +20,7 @@ package struct FaultTrials {
         self.seed = seed
     }
 
-    /// - Parameter replay: Gets the title of each trial with its setup.
+    /// - Parameter replay: Gets the title and the setup of the first trial. The others run beside it.
     func report(
         _ plain: JobReplay.Setup, replay: (String, JobReplay.Setup) throws -> [JobOutcome]
     ) throws -> FaultsReport {
@@ -46,8 +46,15 @@ package struct FaultTrials {
             ("Without memory", "withoutMemory", forgetting), ("With memory", "withMemory", remembering),
             ("With memory and spares", "withSpares", sparing),
         ]
+        let others: [BackgroundReplay<[JobOutcome]>] = trials.dropFirst().map { _, _, setup in
+            BackgroundReplay { () throws(JobReplayFault) in
+                var other: JobReplay = JobReplay(setup)
+                return try other.run()
+            }
+        }
+        let outcomes: [[JobOutcome]] = try [replay(trials[0].0, trials[0].2)] + others.map { try $0.wait() }
         return FaultsReport(
-            trials: try trials.map { FaultsReport.Trial(title: $0, key: $1, try replay($0, $2)) },
+            trials: zip(trials, outcomes).map { FaultsReport.Trial(title: $0.0, key: $0.1, $1) },
             assumptions: self.assumptions(trace, servers: servers, rounds, remembering))
     }
 

@@ -121,7 +121,7 @@ package struct JobsRun {
             try TraceFile.checkOutput(file, inputs: inputs)
             inputs.append(file)
         }
-        let onDemand = BillWithoutSpot(setup)
+        let onDemand = Self.startBillWithoutSpot(setup)
         let (outcomes, machines) = try self.replay(setup)
         let showsRuns =
             self.nodeListFile != nil || self.spreadSlowdown != nil
@@ -135,7 +135,7 @@ package struct JobsRun {
             setup.cluster.pools.isEmpty
             ? nil
             : BillReport(
-                bill: Bill(outcomes, machines: machines, on: setup.cluster), onDemand: onDemand.wait())
+                bill: Bill(outcomes, machines: machines, on: setup.cluster), onDemand: try? onDemand?.wait())
         var report = JobsReport(outcomes, on: setup.cluster, bill: bill, seed: self.seed)
         if showsRuns { report.delays = DelayFigures(outcomes, on: setup.cluster) }
         return self.output == .json ? report.json : report.table
@@ -214,5 +214,17 @@ package struct JobsRun {
         }
         return ([["job", "start", "nodes", "end"]] + rows).map { CSVText.line($0.dropLast(hasAllRuns ? 0 : 1)) }
             .joined()
+    }
+
+    /// Nil if the pools have no spot offering. The replay fails if a job would never start without one.
+    private static func startBillWithoutSpot(_ original: JobReplay.Setup) -> BackgroundReplay<Bill>? {
+        guard let cluster = original.cluster.withoutSpot else { return nil }
+        return BackgroundReplay { () throws(JobReplayFault) in
+            var setup: JobReplay.Setup = original
+            setup.cluster = cluster
+            var replay: JobReplay = JobReplay(setup)
+            let outcomes: [JobOutcome] = try replay.run()
+            return Bill(outcomes, machines: replay.machines, on: cluster)
+        }
     }
 }

@@ -50,23 +50,27 @@ package struct ServicesRun {
             try TraceFile.checkOutput(
                 ledgerFile, inputs: [self.servicesFile, self.demandFile, self.configurationFile] + traces)
         }
-        func figures(on cluster: JobCluster, as title: String, ledgerFile: String?) throws -> ServiceFigures {
-            var replay = ServiceReplay(
-                services, on: cluster, spot: spot, configuration: ControlLoopConfiguration(replaying: settings))
-            let end = max(1, services.map(\.endSeconds).max() ?? 0)
-            var shownTenth: Int64 = -1
-            try replay.run { now in
-                if exchange(&shownTenth, with: now * 10 / end) != shownTenth {
-                    self.progress("\(title): \(shownTenth * 10) % replayed")
-                }
+        let configuration = ControlLoopConfiguration(replaying: settings)
+        let withoutSpot: BackgroundReplay<ServiceFigures>? = cluster.withoutSpot.map { cluster in
+            BackgroundReplay { () throws(JobReplayFault) in
+                var replay = ServiceReplay(services, on: cluster, spot: spot, configuration: configuration)
+                try replay.run()
+                return ServiceFigures(services, runs: replay.runs, machines: replay.machines)
             }
-            if let ledgerFile { try TraceFile.write(Self.ledger(of: replay, services).utf8, to: ledgerFile) }
-            return ServiceFigures(services, runs: replay.runs, machines: replay.machines)
         }
+        var replay = ServiceReplay(services, on: cluster, spot: spot, configuration: configuration)
+        let end = max(1, services.map(\.endSeconds).max() ?? 0)
+        var shownTenth: Int64 = -1
+        try replay.run { now in
+            if exchange(&shownTenth, with: now * 10 / end) != shownTenth {
+                self.progress("\(shownTenth * 10) % replayed")
+            }
+        }
+        if let ledgerFile { try TraceFile.write(Self.ledger(of: replay, services).utf8, to: ledgerFile) }
         return try ServicesReport(
             names: services.map(\.name),
-            figures: figures(on: cluster, as: "as configured", ledgerFile: self.ledgerFile),
-            withoutSpot: cluster.withoutSpot.map { try figures(on: $0, as: "without spot", ledgerFile: nil) })
+            figures: ServiceFigures(services, runs: replay.runs, machines: replay.machines),
+            withoutSpot: withoutSpot?.wait())
     }
 
     private func services(mostGPUs: Int, _ warnings: inout String) throws -> [ReplayedService] {

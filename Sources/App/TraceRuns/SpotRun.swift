@@ -28,7 +28,10 @@ package struct SpotRun: Sendable {
     package func respond() -> CommandResponse {
         do {
             let markets = try SpotTraceFolder(path: self.folder).markets()
-            let figures = try markets.map { ($0.name, try self.figures(of: $0)) }
+            let replays: [BackgroundReplay<SpotFigures>] = markets.map { market in
+                BackgroundReplay { () throws(JobReplayFault) in try self.figures(of: market) }
+            }
+            let figures = try zip(markets, replays).map { ($0.name, try $1.wait()) }
             let report = SpotReport(policy: self.policy.rawValue, seed: self.seed, figures: figures)
             let isEmpty = figures.contains { $0.1.jobs == 0 }
             let warning =

@@ -1,0 +1,25 @@
+import Dispatch
+import Synchronization
+
+/// Runs a replay on another core, beside the one whose progress is shown. Replays share nothing, so the number of cores
+/// changes no result.
+package final class BackgroundReplay<Success: Sendable>: Sendable {
+    private let group: DispatchGroup = DispatchGroup()
+    private let result: Mutex<Result<Success, JobReplayFault>?> = Mutex(nil)
+
+    package init(_ replay: @escaping @Sendable () throws(JobReplayFault) -> Success) {
+        DispatchQueue.global().async(group: self.group) {
+            let result: Result<Success, JobReplayFault> = Result(catching: replay)
+            self.result.withLock { $0 = result }
+        }
+    }
+
+    /// Blocks until the replay has ended.
+    package func wait() throws(JobReplayFault) -> Success {
+        self.group.wait()
+        guard let result = self.result.withLock({ $0 }) else {
+            preconditionFailure("a replay has ended without a result")
+        }
+        return try result.get()
+    }
+}
