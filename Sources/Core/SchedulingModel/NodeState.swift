@@ -165,7 +165,7 @@ extension MachineID {
     /// Azure numbers the machines of each scale set from 0, so their names include the scale set:
     /// `azure:///…/virtualMachineScaleSets/aks-gpu-vmss/virtualMachines/0` is `aks-gpu-vmss/0`.
     public init?(providerID: String) {
-        let parts = providerID.split(separator: "/")
+        let parts = providerID.utf8.split(separator: UInt8(ascii: "/")).map { Substring($0) }
         guard let last = parts.last else { return nil }
         if parts.count >= 4, parts[parts.count - 4].lowercased() == "virtualmachinescalesets" {
             self.init("\(parts[parts.count - 3].lowercased())/\(last)")

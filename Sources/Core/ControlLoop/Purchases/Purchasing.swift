@@ -154,7 +154,9 @@ struct Purchasing: Sendable {
     ///
     /// - Parameter keepsWarm: False while pending pods may need the remaining capacity below the pools' limits.
     mutating func fillUp(_ minimums: PoolMinimums, keepsWarm: Bool, _ view: ClusterView) -> [Proposal] {
-        guard view.launches.areListed(view.templates.pools) else { return [] }
+        guard view.launches.areListed(view.templates.pools),
+            view.templates.pools.contains(where: { $0.minNodes(atSeconds: view.wallSeconds) + $0.warmNodes > 0 })
+        else { return [] }
         var proposals: [Proposal] = []
         var counted = view.countedPools
         for (index, pool) in view.poolsWithoutLeaving.enumerated() {

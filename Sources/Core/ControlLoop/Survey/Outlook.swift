@@ -16,7 +16,7 @@ struct Outlook {
     ) throws(RefusedPlan) {
         let planner = Planner(configuration: view.lookingAhead)
         var future = FutureCluster(view, present, snapshot, movingOffSpot: anchors)
-        var plan = try planner.plan(future.snapshot)
+        var plan = future.snapshot.pods.contains { $0.node == nil } ? try planner.plan(future.snapshot) : Plan()
         if !plan.pending.isEmpty, !view.scaleDowns.emptying.isEmpty {
             let open = FutureCluster(view, present, snapshot, opensEmptying: true, movingOffSpot: anchors)
             let better = try planner.plan(open.snapshot)

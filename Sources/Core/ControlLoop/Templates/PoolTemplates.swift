@@ -91,13 +91,24 @@ struct PoolTemplates: Sendable {
     func pool(named name: String) -> NodePool? { self.pools.first { $0.name == name } }
 
     func offering(_ key: OfferingKey, in pool: String) -> NodeOffering? {
-        self.pool(named: pool)?.offerings.first { $0.key == key }
+        self.position(of: key, in: pool).map { self.pools[$0.pool].offerings[$0.offering] }
+    }
+
+    /// Searches by index, because pools and offerings are large values.
+    private func position(of key: OfferingKey, in name: String) -> (pool: Int, offering: Int)? {
+        for pool in self.pools.indices where self.pools[pool].name == name {
+            let offerings: [NodeOffering] = self.pools[pool].offerings
+            for offering in offerings.indices where offerings[offering].key == key { return (pool, offering) }
+        }
+        return nil
     }
 
     /// The current price of a running machine; nil if the pool no longer has a price for it. A machine whose
     /// reservation has ended runs on demand.
     func price(of key: OfferingKey, in pool: String) -> Int64? {
-        if let offering = self.offering(key, in: pool) { return offering.pricePerHourMicroUSD }
+        if let at = self.position(of: key, in: pool) {
+            return self.pools[at.pool].offerings[at.offering].pricePerHourMicroUSD
+        }
         guard key.capacityType == .reserved else { return nil }
         let onDemand = OfferingKey(instanceType: key.instanceType, zone: key.zone, capacityType: .onDemand)
         return self.offering(onDemand, in: pool)?.pricePerHourMicroUSD

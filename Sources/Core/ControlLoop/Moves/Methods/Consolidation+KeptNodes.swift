@@ -21,6 +21,7 @@ extension Consolidation {
             guard let name = view.place(of: pod), idle[name] != nil else { continue }
             if pod.state.deviceCount == 0 { pods[name, default: []].append(pod) } else { idle[name] = nil }
         }
+        guard !idle.isEmpty else { return [] }
         let pools = Dictionary(view.poolsWithoutLeaving.map { ($0.name, $0) }) { first, _ in first }
         let (budgets, ledger) = (view.scaleDownLimits(for: .empty).nodeBudgets, view.ledger())
         return idle.compactMap { name, claim in
