@@ -304,4 +304,38 @@ struct NeighbourTests {
         for _ in 0..<4 { world.pass(5000) }
         #expect(world.briefs.contains { $0.contains("taint m1") } == isNodePool)
     }
+
+    @Test("an empty node is hidden from Karpenter, still gets a pod, and is then shown again")
+    func hidesEmptyNode() {
+        var configuration = CapacityWorld.configuration()
+        configuration.hidesKeptNodes = true
+        var world = CapacityWorld.bought(
+            2, pods: [Self.pod("job", on: "m2")], pool: Self.pool { $0.launchesFailLate = true },
+            configuration: configuration)
+        #expect(world.briefs == ["taint m1 \(Taint.kept.key)"])
+        for action in world.asked { world.answer(action, .succeeded) }
+        var hidden = CapacityWorld.node("m1")
+        hidden.isHiddenFromKarpenter = true
+        world.apply([.nodeChanged(hidden), .podChanged(Self.pod("next", .binding))])
+        world.pass(5000)
+        #expect(world.actions.first?.target.key.name == "next")
+        #expect(world.briefs.contains("untaint m1 \(Taint.kept.key)"))
+    }
+
+    @Test("a node that waits for the rest of its gang's nodes is hidden from Karpenter")
+    func hidesHeldNode() {
+        var configuration = CapacityWorld.configuration(from: .controllerDefaults)
+        configuration.hidesKeptNodes = true
+        let gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: 2)
+        var world = CapacityWorld(
+            pods: ["a", "b"].map { Self.pod($0) { $0.group = gang.key } }, groups: [gang],
+            pool: Self.pool { $0.launchesFailLate = true }, configuration: configuration)
+        world.write()
+        world.launch(.launched([MachineID("m1"), MachineID("m2")]))
+        world.write()
+        world.join("m1")
+        world.write()
+        world.pass(1000)
+        #expect(world.briefs.contains("taint m1 \(Taint.kept.key)"))
+    }
 }

@@ -69,6 +69,7 @@ struct SnapshotChangesTests {
         "volumeLimits": { $0.volumeLimits["ebs.csi.aws.com"] = 26 },
         "declaredFeatures": { $0.declaredFeatures.insert("RestartAllContainersOnContainerExits") },
         "unreportedDevices": { $0.unreportedDevices = .nvidiaGPU },
+        "isHiddenFromKarpenter": { $0.isHiddenFromKarpenter = true },
         "emptyResources": { $0.emptyResources = [.nvidiaGPU] },
         "claimableDevices": {
             $0.claimableDevices = DeviceInventory(devices: [ClaimableDevice(driver: "gpu.nvidia.com", name: "gpu-0")])

@@ -21,7 +21,9 @@ struct Removal {
     private(set) var patches: [Patch] = []
 
     /// The keys of the taints that this release or an earlier one puts on nodes.
-    private static let taintKeys = Set(Taint.renamedKeys.keys).union([Taint.scaleDown.key, Taint.interruptionKey])
+    private static let taintKeys = Set(Taint.renamedKeys.keys).union([
+        Taint.scaleDown.key, Taint.interruptionKey, Taint.kept.key,
+    ])
 
     /// Nil if there is nothing to remove. A pod that has a node keeps its pin and its annotations, which do no harm.
     init?(pod: ManifestObject, gate: String) {

@@ -88,6 +88,8 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     package var limitsSpending: Bool = false
     /// Whether Berth may taint nodes. If not, only Berth's own plans avoid an interrupted node.
     public var taintsNodes = true
+    /// Whether nodes that were bought through Karpenter get `Taint.kept` while they are empty or held.
+    package var hidesKeptNodes: Bool = false
     package var health = HealthPolicy()
 
     /// Whether a cycle only places and preempts, and leaves the slow work to the caller's other threads

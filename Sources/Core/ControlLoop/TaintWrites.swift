@@ -3,6 +3,8 @@ import SchedulingModel
 /// The writes of Berth's taints: one at a time for each node.
 struct TaintWrites: Sendable {
     private var calls: [NodeName: RetryState] = [:]
+    /// The nodes that are to gain or lose `Taint.kept`, until the watch shows that.
+    var isHiddenByNode: [NodeName: Bool] = [:]
 
     var deadlines: [Instant] { self.calls.values.compactMap(\.deadline) }
 
@@ -54,6 +56,10 @@ struct TaintWrites: Sendable {
                     commands.append(.noteUntainted(name))
                 }
             }
+        }
+        self.isHiddenByNode = self.isHiddenByNode.filter { view.nodes[$0.key]?.isHiddenFromKarpenter == !$0.value }
+        for (name, isHidden) in self.isHiddenByNode.sorted(by: { $0.key < $1.key }) {
+            self.write(.kept, on: name, isPresent: isHidden, &outbox, view.now)
         }
         return commands
     }

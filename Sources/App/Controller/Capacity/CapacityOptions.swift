@@ -41,6 +41,7 @@ public struct CapacityOptions: Sendable {
         loop.tokenPrefix = Self.newTokenPrefix()
         loop.taintsNodes = options != nil
         guard let options else { return }
+        loop.hidesKeptNodes = true
         loop.joinMillis = Int64(options.joinTimeout.inSeconds * 1000)
         loop.idleMillis = Int64(options.idleDelay.inSeconds * 1000)
         loop.unreadyMillis = Int64(options.unreadyDelay.inSeconds * 1000)

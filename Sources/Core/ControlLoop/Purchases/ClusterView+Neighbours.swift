@@ -39,6 +39,27 @@ extension ClusterView {
             && !self.isFarAway(self.configuration.instant(at: WallTime(millis: end)))
     }
 
+    /// For each bought node, whether to hide its free room from Karpenter. Karpenter would evict a
+    /// replica for a node that Berth then refuses to it, or that would otherwise go.
+    ///
+    /// The room for the pods of an interrupted node stays visible, or Karpenter would buy for them too.
+    func hidingFromKarpenter(held: Set<NodeName>, _ outlook: Outlook) -> [NodeName: Bool] {
+        let pools: Set<String> = Set(self.templates.pools.filter(\.launchesFailLate).map(\.name))
+        guard self.configuration.hidesKeptNodes else { return [:] }
+        let refuges: Set<NodeName> = outlook.nodesForRunningPods(self)
+        var isHidden: [NodeName: Bool] = [:]
+        for launch in self.launches.all {
+            for name in launch.claim.machines(.joined).compactMap({ self.cluster.nodeByMachine[$0] }) {
+                // A node that is about to go has a hard taint.
+                guard self.scaleDowns[name] == nil, self.interrupted.notices[name] == nil else { continue }
+                isHidden[name] =
+                    pools.contains(launch.claim.pool) && !refuges.contains(name)
+                    && (held.contains(name) || self.scaleDowns.idleSince[name] != nil || self.awaitsMove(launch))
+            }
+        }
+        return isHidden
+    }
+
     /// Nodes that Berth has given up and that may be used again, because cluster-autoscaler has not removed them yet.
     var nodesAwaitingRemoval: Set<NodeName> {
         let claims = self.launches.busy.map(\.claim).filter {

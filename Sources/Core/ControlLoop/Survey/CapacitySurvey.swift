@@ -53,6 +53,8 @@ struct CapacityDecision: Sendable {
     /// For those of these pods whose launch has begun, its token.
     var tokens: [PodKey: String] = [:]
     var keptNodes: [KeptNode] = []
+    /// Whether each bought node is to have `Taint.kept`.
+    var isHiddenByNode: [NodeName: Bool] = [:]
     /// In a dry run: what a leader would move.
     var gangMove: GangMove?
     /// For each pod that waits for a node that has joined but is still starting, that node.

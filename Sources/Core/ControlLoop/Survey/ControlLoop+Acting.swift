@@ -58,6 +58,7 @@ extension ControlLoop {
             }
             if let proposal { self.accept(proposal) } else { isStale = true }
         }
+        self.taintWrites.isHiddenByNode = decision.isHiddenByNode
         self.purchasing = memory.purchasing
         self.moves.replacements = memory.moves.replacements
         self.moves.emptying.adopt(memory.moves.emptying, isStale: isStale)

@@ -155,6 +155,7 @@ private struct Draft {
 
         var decision = outlook.decision(purchases, self.view)
         decision.keptNodes = self.loop.moves.emptying.keptNodes(self.view)
+        decision.isHiddenByNode = self.view.hidingFromKarpenter(held: promised, outlook)
         return decision
     }
 }

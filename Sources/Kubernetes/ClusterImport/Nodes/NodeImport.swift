@@ -60,6 +60,7 @@ struct NodeImport {
         for name in self.requiredDrivers where drivers?.driverNames.contains(name) != true {
             state.volumeLimits[name] = 0
         }
+        state.isHiddenFromKarpenter = node.taints.contains { Taint($0) == .kept }
         state.declaredFeatures = Set(node.declaredFeatures)
         let zones: NodeResourceTopology? = self.objects.read(.nodeResourceTopology, "", node.metadata.name)
         state.numa = zones.flatMap { NUMALayout($0, problems: &problems) }
@@ -120,7 +121,7 @@ struct NodeImport {
     /// comes first, as in kube-scheduler, because the first taint that a pod does not tolerate is reported as the
     /// reason.
     static func taints(of node: Node) -> [Taint] {
-        var taints = node.taints.map(Taint.init).map(\.renamed)
+        var taints = node.taints.map(Taint.init).map(\.renamed).filter { $0 != .kept }
         if node.hasErrors { taints.append(Self.unreadable) }
         if node.metadata.isTerminating { taints.append(.beingDeleted) }
         if node.isUnschedulable {
