@@ -338,4 +338,14 @@ struct NeighbourTests {
         world.pass(1000)
         #expect(world.briefs.contains("taint m1 \(Taint.kept.key)"))
     }
+
+    @Test("if Karpenter drains a node, Berth buys only for a pod that it had placed", arguments: [false, true])
+    func drainedByKarpenter(wasGated: Bool) {
+        var pod = Self.pod("web", on: "theirs", .scheduler)
+        pod.isPinnedByUs = wasGated
+        let node = CapacityWorld.node(
+            "theirs", taints: [Taint(key: "karpenter.sh/disrupted", effect: .noSchedule), .beingDeleted])
+        let world = CapacityWorld(nodes: [node], pods: [pod], pool: Self.pool())
+        #expect(world.briefs.contains { $0.hasPrefix("record") } == wasGated)
+    }
 }

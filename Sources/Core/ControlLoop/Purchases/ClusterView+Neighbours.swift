@@ -10,10 +10,16 @@ extension ClusterView {
             && pod.state.constraints.nodeSelector[NodePool.label] == nil
     }
 
-    /// The pods for which another autoscaler buys. Running pods on interrupted nodes are not among them: Berth buys
-    /// their replacements before any other program sees a pending pod.
+    /// The pods for which another autoscaler buys. Of the running pods on interrupted nodes, these are only those that Karpenter is
+    /// evicting. Berth buys for the others before any other program sees a pending pod.
     func podsSeenByAutoscaler(among pending: [PendingPod]) -> Set<PodKey> {
-        Set(pending.map(\.pod).filter { self.pods[$0].map { $0.state.node == nil && self.isOrdinary($0) } ?? false })
+        let seen: [ObservedPod] = pending.compactMap { self.pods[$0.pod] }.filter { pod in
+            guard self.isOrdinary(pod) else { return false }
+            guard let node = pod.state.node else { return true }
+            return !pod.wasPlacedByUs && pod.state.group == nil && !pod.state.refusesDisruption
+                && self.interrupted.notices[node]?.sources.contains(NodeSignal.drainedByKarpenter) == true
+        }
+        return Set(seen.map(\.state.key))
     }
 
     /// Whether the pod needs no accelerator and only another autoscaler would buy for it. No bought node is kept for
