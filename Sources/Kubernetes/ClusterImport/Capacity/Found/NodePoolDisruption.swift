@@ -7,7 +7,8 @@ enum NodePoolDisruption {
         if disruption?["consolidationPolicy"]?.string == "WhenEmpty" { pool.settings.consolidation = .whenEmpty }
         if let after = disruption?["consolidateAfter"]?.string {
             if let seconds = DurationText.wholeSeconds(after) {
-                pool.settings.consolidateAfterSeconds = seconds
+                // To a pool, 0 means no setting. Karpenter's own fixed waits are ten seconds longer than Berth's.
+                pool.settings.consolidateAfterSeconds = seconds == 0 ? 10 : seconds
             } else {
                 var never = NodeDisruptionBudget(limit: .count(0))
                 never.reasons = [.empty, .underutilized]
