@@ -325,6 +325,7 @@ package struct PlanRun: Sendable {
         /// The pods for which the controller can buy nothing else. It does not know the pools that a plan finds.
         var allowedOnSpot: Set<PodKey>
         var allowedOnLargeNodes: Set<PodKey> = []
+        var mayEndWork: Set<PodKey> = []
     }
 
     /// Runs one cycle of the controller's loop as a leader, without performing its actions.
@@ -343,6 +344,7 @@ package struct PlanRun: Sendable {
         configuration.extenderPods = Set(facts.foreign.filter(\.asksExtender).map(\.state.key))
         configuration.podsAllowedOnSpot = facts.allowedOnSpot
         configuration.podsAllowedOnLargeNodes = facts.allowedOnLargeNodes
+        configuration.podsThatMayEndWork = facts.mayEndWork
         configuration.leavesPodsToAutoscaler = false
         // The workload to explain may be the last of a long backlog.
         if self.request.explain != nil { configuration.planner.fixStepLimit = .max }
@@ -372,10 +374,12 @@ package struct PlanRun: Sendable {
         // The controller would offer these nodes in its next cycle to the pods for which it can buy no others.
         if !loop.podsAllowedOnSpot.isSubset(of: facts.allowedOnSpot)
             || !loop.podsAllowedOnLargeNodes.isSubset(of: facts.allowedOnLargeNodes)
+            || loop.podsThatMayEndWork?.isSubset(of: facts.mayEndWork) == false
         {
             var facts = facts
             facts.allowedOnSpot.formUnion(loop.podsAllowedOnSpot)
             facts.allowedOnLargeNodes.formUnion(loop.podsAllowedOnLargeNodes)
+            facts.mayEndWork.formUnion(loop.podsThatMayEndWork ?? [])
             return try self.oneTick(snapshot, pools, claims, settings, facts)
         }
         // The controller would reserve no nodes in its next cycle for the pods that it buys nodes for.

@@ -11,6 +11,7 @@ extension ControlLoop {
             for pod in self.moves.history.inherited.keys { self.kept.noteChange(of: pod) }
         }
         self.moves.sweep(self.configuration, now)
+        if case let late = self.purchasesFirst.excuseLate(now), !late.isEmpty { self.placer.retry(late) }
         // Otherwise the analysis revises the spares. The first cycle must not give them away before that.
         if !self.configuration.worksInBackground || self.cycleCount == 0 {
             self.revisePrecautions()
@@ -35,7 +36,7 @@ extension ControlLoop {
             outcome = PlanOutcome(
                 try self.placer.place(
                     atSeconds: seconds, foreignPods: self.foreignPods,
-                    buyableDevices: self.cluster.buyableDevices))
+                    buyableDevices: self.cluster.buyableDevices, podsThatMayEndWork: self.podsThatMayEndWork))
         } catch {
             outcome = PlanOutcome(error)
         }

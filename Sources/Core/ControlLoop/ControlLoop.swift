@@ -33,6 +33,7 @@ public struct ControlLoop: Sendable {
     var topologyWaits = TopologyWaits()
     var spreadWaits = SpreadWaits()
     var preemptions = Preemptions()
+    var purchasesFirst: PurchasesFirst
     var evictions = Evictions()
     var lostReplicas = LostReplicas()
     var spotAvoidance: SpotAvoidance
@@ -79,6 +80,7 @@ public struct ControlLoop: Sendable {
         self.decisions = PodDecisions(configuration)
         self.spotAvoidance = SpotAvoidance(excusing: configuration.podsAllowedOnSpot)
         self.oversizedNodes = OversizedNodes(excusing: configuration.podsAllowedOnLargeNodes)
+        self.purchasesFirst = PurchasesFirst(excusing: configuration.podsThatMayEndWork)
         self.holdRecord = HoldRecord(configuration)
         self.bookings = Bookings(times: configuration.bookingTimes)
         self.launches = NodeLaunches(configuration)
@@ -292,7 +294,8 @@ public struct ControlLoop: Sendable {
         ]
         return ends.compactMap { seconds in
             seconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
-        } + self.moves.forGangs.deadlines + [self.newNodeWaits.deadline].compactMap(\.self)
+        } + self.moves.forGangs.deadlines
+            + [self.newNodeWaits.deadline, self.purchasesFirst.deadline].compactMap(\.self)
     }
 
     /// When preemptors may choose victims again, and when the next terminating pod reaches `leavingMillis`.

@@ -110,6 +110,8 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     /// What an earlier pass of `berth plan` has found. See `ControlLoop.podsAllowedOnSpot`.
     package var podsAllowedOnSpot: Set<PodKey> = []
     package var podsAllowedOnLargeNodes: Set<PodKey> = []
+    /// The same for `PurchasesFirst.excused`.
+    package var podsThatMayEndWork: Set<PodKey> = []
 
     /// How often the month's spending is recorded, if the pools have a limit for it. Nil if the caller stores no record.
     package var spendingIntervalMillis: Int64?

@@ -203,6 +203,7 @@ struct PlanningCycle {
         plan.assignments = self.assignments(&ranks)
         plan.groups = self.groupPlacements(&ranks)
         plan.spreadGangs = self.spreadGangs()
+        plan.deferredPreemptors = self.preemption.deferredPods.map { self.snapshot.pods[$0].key }
         if !self.rules.policy.guarantees.isEmpty {
             plan.shares = OwnerShares(self.rules.policy, of: self.snapshot.pods).all
         }
@@ -210,6 +211,11 @@ struct PlanningCycle {
         self.explainRollouts()
         let pending = self.explainer.pendingPods()
         plan.pending = pending.entries
+        // The fix would be to evict the work that the purchase spares.
+        let deferred: Set<Int> = Set(self.preemption.deferredPods)
+        for (position, pod) in pending.pods.enumerated() where deferred.contains(pod) {
+            plan.pending[position].fix = nil
+        }
         plan.summary = self.summary(before: before)
         plan.summary.pendingPods = plan.pending.count
         if self.configuration.detail == .reasons { self.addFreeCapacity(for: pending.pods, to: &plan) }

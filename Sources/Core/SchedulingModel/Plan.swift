@@ -24,6 +24,8 @@ public struct Plan: Hashable, Sendable {
     package var reservations: [Reservation] = []
     /// The gangs that this plan starts in more racks than they need. Empty if Berth moves no pods.
     package var spreadGangs: [PodGroupKey] = []
+    /// Pods that could start by ending other work. They wait to see whether a node can be bought for them.
+    package var deferredPreemptors: [PodKey] = []
     /// The reserved places that Berth is clearing, by preemption or by moves. Their pods need no other nodes.
     package var clearedPlaces: [Assignment] { self.reservations.filter(\.cause.isBeingCleared).flatMap(\.places) }
     /// The owners that have a guarantee or hold devices before this plan, by name. Empty without guarantees.

@@ -127,6 +127,7 @@ extension ControlLoop {
         self.decisions.podRemoved(key)
         self.recovery.podRemoved(key)
         self.preemptions.forget(key)
+        self.purchasesFirst.forget(key)
         self.moves.history.inherited[key] = nil
         self.spotAvoidance.forget(key)
         self.cleanups.forget(key)

@@ -17,14 +17,6 @@ extension PodLocations {
         return self.cluster.rivalsThatCannotReserve
     }
 
-    /// The planner's configuration for the present cluster.
-    var plannerConfiguration: PlannerConfiguration {
-        var configuration = self.configuration.planner
-        configuration.foreignPods = self.foreignPods
-        configuration.buyableDevices = self.cluster.buyableDevices
-        return configuration
-    }
-
     /// Whether Berth, rather than kube-scheduler, evicts the victims. kube-scheduler preempts for the single pods that
     /// it places, and asks the extender about the victims. But it cannot evict victims on other nodes or free DRA
     /// devices, so Berth handles those cases.

@@ -18,6 +18,12 @@ extension ControlLoop {
             self.kept.noteChange(of: pod)
             self.outbox.requestCycle()
         }
+        if case let due = self.purchasesFirst.excuse(analysis.outcome.plan.deferredPreemptors, unserved: unserved, view),
+            !due.isEmpty
+        {
+            self.placer.retry(due)
+            self.outbox.requestCycle()
+        }
         let plan: Plan = view.correctingReasons(
             OversizedNodes.explaining(analysis.outcome.plan, avoided), pauses: self.startTimeouts.pauses(at: now),
             restarted: restarted,

@@ -31,6 +31,18 @@ extension ControlLoop: PodLocations {
     /// See `OversizedNodes.excused`.
     package var podsAllowedOnLargeNodes: Set<PodKey> { self.oversizedNodes.excused }
 
+    /// See `PlannerConfiguration.podsThatMayEndWork`.
+    package var podsThatMayEndWork: Set<PodKey>? { self.hasPools ? self.purchasesFirst.excused : nil }
+
+    /// The planner's configuration for the present cluster.
+    var plannerConfiguration: PlannerConfiguration {
+        var configuration = self.configuration.planner
+        configuration.foreignPods = self.foreignPods
+        configuration.buyableDevices = self.cluster.buyableDevices
+        configuration.podsThatMayEndWork = self.podsThatMayEndWork
+        return configuration
+    }
+
     /// Whether any pool is configured to buy nodes from.
     package var hasPools: Bool { !self.templates.pools.isEmpty }
 

@@ -221,12 +221,15 @@ package struct Placer: Sendable {
     ///   - now: Seconds since 1970; 0 if unknown.
     ///   - foreignPods: See `PlannerConfiguration.foreignPods`.
     ///   - buyableDevices: See `PlannerConfiguration.buyableDevices`.
+    ///   - podsThatMayEndWork: See `PlannerConfiguration.podsThatMayEndWork`.
     /// - Throws: `RefusedPlan` as `Planner.plan` does. The workloads then wait for the next change.
     package mutating func place(
-        atSeconds now: Int64 = 0, foreignPods: Set<PodKey> = [], buyableDevices: [BuyableDevices] = []
+        atSeconds now: Int64 = 0, foreignPods: Set<PodKey> = [], buyableDevices: [BuyableDevices] = [],
+        podsThatMayEndWork: Set<PodKey>? = nil
     ) throws(RefusedPlan) -> Plan {
         var configuration = self.configuration
         (configuration.foreignPods, configuration.buyableDevices) = (foreignPods, buyableDevices)
+        configuration.podsThatMayEndWork = podsThatMayEndWork
         let rules = QueueRules(configuration, atSeconds: now)
         let (due, priorityLeft) = self.takeDue(rules)
         self.active.formUnion(due)

@@ -4,6 +4,8 @@ import SchedulingModel
 /// The evictions that one plan has decided so far.
 struct PreemptionRecord {
     var hasVictims = false
+    /// See `Plan.deferredPreemptors`.
+    var deferredPods: [Int] = []
     /// Top-level groups that lose members. They get no new members in the same plan.
     var victimGroups: Set<Int> = []
     /// The lazy values take a pass over all budgets or pods, which a plan whose pods all fit does not need.
@@ -86,8 +88,21 @@ extension PlanningCycle {
             self.reservations.notePatient(unit.subject, pods: pods)
             return false
         }
+        guard !self.waitsForPurchase(unit, sparing: victims) else {
+            self.preemption.deferredPods += pods
+            return false
+        }
         self.preempt(victims, for: unit)
         return true
+    }
+
+    private func waitsForPurchase(_ unit: DemandUnit, sparing victims: [VictimUnit]) -> Bool {
+        guard let allowed = self.configuration.podsThatMayEndWork, !self.isForeign(unit) else { return false }
+        let pods: [PodState] = self.snapshot.pods
+        return unit.pods.contains { self.state.node(of: $0) == nil && !allowed.contains(pods[$0].key) }
+            && victims.contains {
+                $0.pods.contains { pods[$0].stopCost.kind == .ends && !pods[$0].stopCost.hasConsent }
+            }
     }
 
     mutating func search(for subject: DemandUnit.Subject, under rule: EvictionRule) -> PreemptionSearch {
