@@ -54,6 +54,12 @@ struct ScriptedCluster: LoopWorld {
                 self.pools[0].disruptionBudgets = [NodeDisruptionBudget(limit: .count(0))]
                 self.pools[0].disruptionBudgets[0].reasons = [reason]
             }
+            if line.flag("one-zone") {
+                let key = OfferingKey(instanceType: "box-8", zone: "a", capacityType: .onDemand)
+                self.pools[0].offerings[1] = NodeOffering(
+                    pool: "gpus", key: key, pricePerHourMicroUSD: 3_000_000,
+                    template: self.pools[0].offerings[0].template)
+            }
             if line.flag("small") {
                 let key = OfferingKey(instanceType: "box-1", zone: "a", capacityType: .onDemand)
                 self.pools[0].offerings.append(

@@ -71,7 +71,8 @@ struct Purchasing: Sendable {
         _ outlook: Outlook, _ present: (plan: Plan, snapshot: ClusterSnapshot), _ view: ClusterView
     ) throws(RefusedPlan) -> (purchases: PurchasePlan, proposals: [Proposal]) {
         var proposals: [Proposal] = []
-        var purchases = try self.bestPurchases(for: outlook.plan, outlook.future, view)
+        var purchases = try self.bestPurchases(
+            for: outlook.plan, outlook.future.keepingSteadyNodes(of: outlook.plan), view)
         if let (gang, moved) = try Self.move(insteadOf: purchases, present.plan, present.snapshot, view) {
             proposals.append(.moveGang(gang))
             purchases = moved

@@ -83,8 +83,30 @@ struct FutureCluster {
             }
         }
         guard isChanged else { return nil }
+        // A gang chooses its nodes freely. If it went first, it could take the only one that is not spot.
+        if pods.contains(where: {
+            $0.node == nil && $0.group == nil && $0.nominatedNode != nil && $0.constraints.avoidsSpot
+        }) {
+            for pod in pods.indices where pods[pod].group != nil { pods[pod] = self.snapshot.pods[pod] }
+        }
         return ClusterSnapshot(
             nodes: self.snapshot.nodes, pods: pods, groups: self.snapshot.groups, topology: self.snapshot.topology)
+    }
+
+    /// The cluster in which the single pods that must avoid spot go first, to the coming nodes that the plan gives them. A
+    /// gang would otherwise count on such a node, and a second one would be bought on demand.
+    func keepingSteadyNodes(of plan: Plan) -> FutureCluster {
+        var changes: SnapshotChanges = SnapshotChanges()
+        for place in plan.assignments where self.tokens[place.node] != nil {
+            guard var pod = self.snapshot.podIndex(of: place.pod).map({ self.snapshot.pods[$0] }), pod.group == nil,
+                pod.constraints.avoidsSpot
+            else { continue }
+            pod.nominatedNode = place.node
+            changes.pods.append(pod)
+        }
+        var future: FutureCluster = self
+        if !changes.isEmpty { future.snapshot.apply(changes) }
+        return future
     }
 
     /// A placeholder node name for each machine that has no node yet.
