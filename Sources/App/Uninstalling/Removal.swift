@@ -97,14 +97,15 @@ extension ManifestObject {
     /// Whether Berth keeps Karpenter and cluster-autoscaler from removing the node.
     var isProtectedByUs: Bool { self.value["metadata"]?["annotations"]?[DisruptionOwner.annotation]?.string == "true" }
 
-    /// The pod's node, if the pod has not ended, requests or claims devices, and is not of a DaemonSet.
+    /// The pod's node, if the pod has not ended, requests or claims devices, and is not of a DaemonSet. Any extended
+    /// resource counts, because it may be a pool's `deviceResource`.
     var nodeOfGPUWork: String? {
         let spec = self.value["spec"].map(JSONTree.init) ?? [:]
         let owners = self.value["metadata"]?["ownerReferences"].map { JSONTree($0).elements } ?? []
         let containers = (spec["containers"]?.elements ?? []) + (spec["initContainers"]?.elements ?? [])
         let limits = containers.flatMap { $0[path: ["resources", "limits"]]?.members ?? [] }
         guard !self.hasEnded, !owners.contains(where: { $0["kind"]?.string == "DaemonSet" }),
-            spec["resourceClaims"] != nil || limits.contains(where: { ResourceName($0.key).isAccelerator })
+            spec["resourceClaims"] != nil || limits.contains(where: { ResourceName($0.key).isExtended })
         else { return nil }
         return spec["nodeName"]?.string
     }

@@ -32,9 +32,11 @@ extension PoolSettings: ObjectReadable {
         self.maxPerHourMicroUSD = fields.spendLimit("maxUSDPerHour")
         self.consolidateAfterSeconds = fields.integer("consolidateAfterSeconds", in: 0...(1 << 40)) ?? 0
         self.limitGroup = fields.string("limitGroup")
+        self.machineTypes = fields.objects("machineTypes", as: MachineSetting.self)
+        let devices: [String] = self.machineTypes.map(\.deviceResource.rawValue)
         let limits = fields.quantities("limits")
         if limits.values.contains(where: \.isNegative) { fields.report("limits", expected: "amounts from 0") }
-        if limits.keys.contains(where: { !Self.mayLimit(ResourceName($0)) }) {
+        if limits.keys.contains(where: { !Self.mayLimit(ResourceName($0)) && !devices.contains($0) }) {
             fields.report("limits", expected: "cpu, memory, nodes, or an accelerator such as nvidia.com/gpu")
         }
         let amounts = ResourceAmounts(offered: limits)
@@ -46,7 +48,6 @@ extension PoolSettings: ObjectReadable {
             factors.refuseFields(besides: Set(types.map(\.rawValue)))
             for type in types { self.priceFactors[type] = factors.positiveNumber(type.rawValue, atMost: 100) }
         }
-        self.machineTypes = fields.objects("machineTypes", as: MachineSetting.self)
         self.provider = fields.object("provider", as: ProviderSetting.self)
         self.readReservations(fields)
         self.checkNames(fields)

@@ -70,8 +70,11 @@ struct DevicePoolReader {
     /// amount; see `HeldDevices`.
     private mutating func readOtherVendors() {
         let allocatable = self.facts.allocatable
-        for entry in allocatable.entries where Self.countsDevices(entry.name) {
-            if entry.name.rawValue.hasPrefix("nvidia.com/") { continue }
+        for entry in allocatable.entries {
+            guard
+                self.rules.ownResources.contains(entry.name)
+                    || Self.countsDevices(entry.name) && !entry.name.rawValue.hasPrefix("nvidia.com/")
+            else { continue }
             let original = AcceleratorVendor.all.first { $0.alias == entry.name }?.resource
             if let original, allocatable[original] > 0 { continue }
             let vendor = AcceleratorVendor.of(entry.name)

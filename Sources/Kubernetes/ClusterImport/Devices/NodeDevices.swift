@@ -44,6 +44,8 @@ struct DeviceRules: Hashable, Sendable {
     var sharedChooser = DevicePool.Chooser.pluginDistributed
     var memoryMiBByProduct: [String: Int64] = [:]
     var gpushareUnitMiB: Int64 = 1024
+    /// See `BerthConfiguration.ownDeviceResources`.
+    var ownResources: Set<ResourceName> = []
 
     init() {}
 
@@ -55,6 +57,21 @@ struct DeviceRules: Hashable, Sendable {
             let bare = product.hasSuffix(suffix) ? String(product.dropLast(suffix.count)) : product
             self.memoryMiBByProduct[bare] = memory
         }
+        self.ownResources = configuration.ownDeviceResources
         self.gpushareUnitMiB = configuration.gpushareMemoryUnit.inMiB
+    }
+}
+
+extension BerthConfiguration {
+    /// The `deviceResource`s of the pools' machine types whose names Berth would not take for those of accelerators.
+    var ownDeviceResources: Set<ResourceName> {
+        var names: Set<ResourceName> = []
+        for pool in self.pools.indices {
+            for machine in self.pools[pool].machineTypes
+            where machine.deviceResource != .nvidiaGPU && machine.deviceCount > 0 {
+                names.insert(machine.deviceResource)
+            }
+        }
+        return names.filter { $0.isExtended && !$0.isAccelerator }
     }
 }

@@ -43,7 +43,9 @@ extension IncrementalImporter {
     private static func unservedShares(_ pending: [TrackedPod]) -> [InputDoubt] {
         let pods = self.titles(
             pending.filter { pod in
-                guard let spec = pod.wire?.spec, pod.state?.deviceRequests.isEmpty == false else { return false }
+                guard let spec = pod.wire?.spec,
+                    pod.state?.deviceRequests.contains(where: \.resource.isAccelerator) == true
+                else { return false }
                 return !spec.requestsAccelerator && !KAIKeys.isOwnScheduler(spec.schedulerName ?? "")
             })
         guard !pods.isEmpty else { return [] }
