@@ -77,7 +77,12 @@ extension Auditor {
         else { return }
         // An only replica without accelerators may restart, so that their machine can go.
         let isAlone: Bool = !world.store.podsByKey.contains { $0.key != pod.state.key && workload.owns($0.key) }
-        if case .consolidated = reason, isAlone, workload.podCount == 1, !pod.state.usesDevices { return }
+        let needsDevices: Bool = world.store.podsByKey.contains {
+            $0.state.node == pod.state.node && $0.state.usesDevices && !$0.state.isTerminating
+        }
+        if case .consolidated = reason, isAlone, workload.podCount == 1, !pod.state.usesDevices, !needsDevices {
+            return
+        }
         let isServed = world.store.podsByKey.contains {
             $0.key != pod.state.key && $0.state.replica == replica && !$0.state.isTerminating
         }
