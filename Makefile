@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package release lint format api bench bench-list bench-latency bench-changes bench-jobs bench-closeness bench-compare bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package release lint format api bench bench-list bench-latency bench-changes bench-jobs bench-closeness bench-compare bench-karpenter bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -103,6 +103,9 @@ bench-services: build #: serve the load in REQUESTS=folder on the spot traces in
 
 bench-spot: build #: run jobs with deadlines on the spot traces in TRACES=folder, beside models of other autoscalers
 	@Scripts/bench_spot.py .build/release/berth $(TRACES)
+
+bench-karpenter: build #: compare the executable in KARPENTER=file, with its CRDS=folder, alone and with Berth (20 minutes; ARGS: see the script)
+	@Scripts/bench_karpenter.py .build/release/berth $(KARPENTER) $(CRDS) $(ARGS)
 
 bench-openb-small: build #: replay openb traces in TRACES=folder on clusters of 16 to 128 nodes
 	@Scripts/bench_openb_small.py .build/release/berth $(TRACES)

@@ -64,7 +64,7 @@ class Refused(Exception):
 class RealPlane:
     """What is started is ended by `stop`, by its process id."""
 
-    def __init__(self, folder, controllers=True, apiserver_flags=()):
+    def __init__(self, folder, controllers=True, apiserver_flags=(), manager_flags=()):
         self.folder, self.kubeconfig = pathlib.Path(folder), pathlib.Path(folder) / "kubeconfig"
         self.processes, self.local = [], threading.local()
         self.log = open(self.folder / "control-plane.log", "w")
@@ -89,7 +89,7 @@ class RealPlane:
             self.start(
                 "kube-controller-manager", "--kubeconfig", self.kubeconfig, "--leader-elect=false", "--bind-address",
                 "127.0.0.1", "--secure-port", "0", "--service-account-private-key-file", key, "--kube-api-qps", "500",
-                "--kube-api-burst", "1000")
+                "--kube-api-burst", "1000", *manager_flags)
         wait_for("the namespace has its service account", self.has_account, 60)
         self.scheduler = self.start_scheduler()
 
