@@ -32,13 +32,9 @@ struct PlacementRound {
         excerpt: ([Assignment], [PodKey]) -> ClusterSnapshot
     ) throws(RefusedPlan) {
         let snapshot = facts.snapshot
-        var isIsolated: [Bool] = []
-        func verify(_ whole: Plan) -> [Violation] {
-            // Unchanged reservations were verified when they were made. If any has changed, only the isolated ones among them are left out.
-            var plan = whole
-            plan.reservations = zip(whole.reservations, isIsolated).filter { !$1 || !memory.reservations.contains($0) }
-                .map(\.0)
-            let reserves = !plan.reservations.isEmpty && whole.queueReservations != memory.reservations
+        func verify(_ plan: Plan) -> [Violation] {
+            // Unchanged reservations were verified when they were made.
+            let reserves = plan.queueReservations != memory.reservations
             let places =
                 plan.assignments
                 + (reserves ? plan.reservations.flatMap(\.places) : plan.preemptions.flatMap(\.reservations))
@@ -64,8 +60,7 @@ struct PlacementRound {
             var ranks = MemberRanks(cycle.state.groups)
             var plan = Plan(assignments: cycle.assignments(&ranks))
             plan.reservations = cycle.heldReservations
-            isIsolated = cycle.isolatedHolds()
-            self.hasIsolatedReservations = !isIsolated.contains(false)
+            self.hasIsolatedReservations = !cycle.isolatedHolds().contains(false)
             plan.spreadGangs = cycle.spreadGangs()
             cycle.state.expectLater(cycle.reservations.pods, false)
             swap(&facts, &cycle.state)
