@@ -12,7 +12,7 @@ struct PlacementRound {
     private(set) var patientPods: [PodKey] = []
     private(set) var victimBounds = VictimBounds()
 
-    /// Whether every reservation is isolated. See `PlanningCycle.isolatedHolds()`.
+    /// See `PlanningCycle.hasIsolatedReservations`.
     private(set) var hasIsolatedReservations = false
 
     /// A round that decides nothing new.
@@ -60,7 +60,7 @@ struct PlacementRound {
             var ranks = MemberRanks(cycle.state.groups)
             var plan = Plan(assignments: cycle.assignments(&ranks))
             plan.reservations = cycle.heldReservations
-            self.hasIsolatedReservations = !cycle.isolatedHolds().contains(false)
+            self.hasIsolatedReservations = cycle.hasIsolatedReservations
             plan.spreadGangs = cycle.spreadGangs()
             cycle.state.expectLater(cycle.reservations.pods, false)
             swap(&facts, &cycle.state)

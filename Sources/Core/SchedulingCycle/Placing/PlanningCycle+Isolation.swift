@@ -2,24 +2,23 @@ import PlacementSolver
 import SchedulingModel
 
 extension PlanningCycle {
-    /// For each of `heldReservations`, whether it is isolated: it shares no node with another decision of this cycle,
-    /// and no decision has an effect beyond its own node.
-    func isolatedHolds() -> [Bool] {
-        var isIsolated: [Bool] = self.holds.all.map { $0.standIn == nil && $0.cause != .preemption }
-        guard !isIsolated.isEmpty else { return [] }
+    /// Whether no reservation shares a node with another decision of this cycle, and no decision has an effect beyond its
+    /// own node. False without reservations, and with those of stand-ins or preemptors.
+    var hasIsolatedReservations: Bool {
+        guard !self.holds.all.isEmpty, self.holds.all.allSatisfy({ $0.standIn == nil && $0.cause != .preemption })
+        else { return false }
         var podCounts: [Int32] = [Int32](repeating: 0, count: self.state.nodeCount)
         for pod in self.placedPods + self.reservations.pods {
             guard let node = self.state.node(of: pod), self.snapshot.pods[pod].concernsOnlyItsNode,
                 self.state.exclusiveAxes(of: pod).isEmpty, !self.state.mayBeKeptAway(pod)
-            else { return isIsolated.map { _ in false } }
+            else { return false }
             podCounts[node] += 1
         }
-        for (position, hold) in self.holds.all.enumerated() {
+        for hold in self.holds.all {
             for node in hold.nodes { podCounts[node] -= 1 }
-            if hold.nodes.contains(where: { podCounts[$0] > 0 }) { isIsolated[position] = false }
-            for node in hold.nodes { podCounts[node] += 1 }
+            if hold.nodes.contains(where: { podCounts[$0] > 0 }) { return false }
         }
-        return isIsolated
+        return true
     }
 }
 

@@ -9,7 +9,7 @@ struct RestingRound: Sendable {
 
     /// Nil if a reservation of the round depends on more than its own nodes.
     init?(after round: PlacementRound, atSeconds now: Int64) {
-        guard !round.plan.reservations.isEmpty, round.hasIsolatedReservations,
+        guard round.hasIsolatedReservations,
             round.plan.reservations.allSatisfy({ $0.cause == .longWait })
         else { return nil }
         (self.reservations, self.seconds) = (round.plan.reservations, now)
