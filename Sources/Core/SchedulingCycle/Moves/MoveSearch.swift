@@ -16,7 +16,7 @@ package struct MoveSearch {
         /// How many members with devices must get a node.
         let workerCount: Int
         let before: GroupPlacement?
-        /// The nodes that no other workload has reserved.
+        /// The nodes that no other workload has reserved, unless that workload gives way.
         let open: NodeBitset
         let racks: Racks?
     }
@@ -106,7 +106,10 @@ package struct MoveSearch {
         let placedCount = workers.count { self.state.node(of: $0) != nil }
         let missingCount = self.state.groups.podMinimum(of: top) - members.count { all[$0].node != nil }
         var open = self.state.everyNode
+        // Later workloads often reserve the very nodes on which the gang starts, because its pods are the youngest.
+        let hasTurn: Bool = placedCount > 0 && all[worker].nominatedNode != nil
         for held in self.plan.reservations where held.standIn == nil && held.group != gang {
+            if hasTurn, self.givesWay(held, to: all[worker]) { continue }
             for node in held.nodes.compactMap(self.snapshot.nodeIndex) { open.remove(node) }
         }
         return Need(
@@ -114,6 +117,15 @@ package struct MoveSearch {
             workerCount: placedCount > 0 ? placedCount : max(0, missingCount - (pods.count - workers.count)),
             before: placedCount > 0 ? self.plan.groups.first { $0.group == gang } : nil, open: open,
             racks: Racks(for: worker, &self.state))
+    }
+
+    /// Whether the reservation's workload is behind the pod in the queue, and was promised no latest start.
+    private func givesWay(_ held: Reservation, to pod: PodState) -> Bool {
+        guard held.cause == .longWait, let holder = held.places.first?.pod,
+            let entry = self.plan.queue.first(where: { $0.group == held.group && $0.pods.contains(holder) })
+        else { return false }
+        if case .latest = entry.start { return false }
+        return (entry.priority, pod.waitingSinceSeconds ?? .max) <= (pod.priority, entry.waitingSinceSeconds ?? .min)
     }
 
     /// The axis on which all workers need one domain.
