@@ -348,4 +348,28 @@ struct NeighbourTests {
         let world = CapacityWorld(nodes: [node], pods: [pod], pool: Self.pool())
         #expect(world.briefs.contains { $0.hasPrefix("record") } == wasGated)
     }
+
+    @Test("Berth buys for a drained pod before Karpenter can, and does not wait for further pods")
+    func buysBeforeKarpenter() {
+        var (pod, configuration) = (Self.pod("web", on: "theirs", .scheduler), CapacityWorld.configuration())
+        (pod.isPinnedByUs, configuration.purchaseDelayMillis) = (true, 2000)
+        let node = CapacityWorld.node(
+            "theirs", taints: [Taint(key: "karpenter.sh/disrupted", effect: .noSchedule), .beingDeleted])
+        let world = CapacityWorld(nodes: [node], pods: [pod], pool: Self.pool(), configuration: configuration)
+        #expect(world.briefs.contains("record t-1 1 in a launching []"))
+    }
+
+    @Test("the controller buys when pods stop coming, and after two seconds at most", arguments: [1, 3, 7])
+    func batch(count: Int) {
+        var configuration = CapacityWorld.configuration(from: .controller.ofController)
+        configuration.purchaseDelayMillis = 2000
+        var world = CapacityWorld(pods: [Self.pod("p0")], pool: Self.pool(), configuration: configuration)
+        for index in 1..<count {
+            world.pass(300)
+            world.apply(.podChanged(Self.pod("p\(index)")))
+        }
+        #expect(world.briefs.isEmpty)
+        world.pass(count == 7 ? 200 : 400)
+        #expect(world.briefs == ["record t-1 \(count) in a launching []"])
+    }
 }

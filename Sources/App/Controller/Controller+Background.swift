@@ -18,9 +18,12 @@ struct BackgroundJob {
 /// Runs the slow work that the loop asks for, and passes the results back. Placements go on meanwhile.
 extension Controller {
     func startBackgroundWork() {
-        let (wantsAnalysis, isRoutine): (Bool, Bool) = self.loop.read { ($0.wantsAnalysis, $0.isAnalysisRoutine) }
+        let (wantsAnalysis, isRoutine, isPurchaseDue): (Bool, Bool, Bool) = self.loop.read {
+            ($0.wantsAnalysis, $0.isAnalysisRoutine, $0.isPurchaseDue)
+        }
         if wantsAnalysis { self.startAnalysis() }
-        if !isRoutine { self.analysisJob.routinePause?.cancel() }
+        if !isRoutine || isPurchaseDue { self.analysisJob.routinePause?.cancel() }
+        if isPurchaseDue { self.analysisJob.pause?.cancel() }
     }
 
     /// Lets the analyses run without pauses for a while, so that an interrupted node's replacement is bought in time.

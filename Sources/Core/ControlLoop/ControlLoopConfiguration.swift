@@ -61,6 +61,8 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     /// How long pods must have been pending before nodes are bought for them, so that pods that arrive together share a
     /// purchase.
     public var purchaseDelayMillis: Int64 = 2000
+    /// That delay ends early if no further pod has come for this long.
+    package var purchaseQuietMillis: Int64?
     /// How long to wait before the provider is asked again about a launch in progress.
     public var launchPollMillis: Int64 = 2000
     /// How long after its launch a machine may take to become a usable node. After that Berth deletes the machine.
@@ -135,6 +137,8 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
         configuration.worksInBackground = true
         configuration.storesHolds = true
         configuration.triesEvictions = true
+        // Karpenter waits for a second. It then sees Berth's NodeClaims, and counts them against its limits.
+        configuration.purchaseQuietMillis = 400
         return configuration
     }
 }

@@ -16,6 +16,9 @@ extension ControlLoop {
             || self.placementOutcome?.plan.reservations.contains { !$0.lateBorrowers.isEmpty } == true
     }
 
+    /// Whether pods have been gathered for a purchase, which now waits only for the analysis.
+    package var isPurchaseDue: Bool { self.purchasing.times.batchEnd.map { $0 <= self.now } ?? false }
+
     /// Asks for an analysis because something that only its report shows has changed.
     package mutating func requestAnalysis() {
         if self.hasSynced, self.configuration.worksInBackground { self.analyses.want() }

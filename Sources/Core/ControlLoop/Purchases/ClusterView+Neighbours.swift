@@ -22,6 +22,12 @@ extension ClusterView {
         return Set(seen.map(\.state.key))
     }
 
+    /// Whether Karpenter drains the node of this single pod. It buys for the pod within a second, unless it sees a NodeClaim with room.
+    func isAboutToGetKarpenterNode(_ pending: PendingPod) -> Bool {
+        guard pending.group == nil, let node = self.pods[pending.pod]?.state.node else { return false }
+        return self.interrupted.notices[node]?.sources.contains(NodeSignal.drainedByKarpenter) == true
+    }
+
     /// Whether the pod needs no accelerator and only another autoscaler would buy for it. No bought node is kept for
     /// such a pod.
     func isLeftToAutoscaler(_ pod: ObservedPod) -> Bool {

@@ -1,19 +1,34 @@
 /// The times at which a purchase decision may change without any event.
 struct PurchaseTimes: Sendable {
-    /// Since when there have been pending pods that fit on no existing or launching node.
-    private var demandSinceMillis: Instant?
+    /// The pending pods that fit on no existing or launching node. They are gathered, so that they share a purchase.
+    private struct Batch {
+        /// Since when there have been such pods without a break.
+        let since: Instant
+        var podCount: Int = 0
+        /// Nil once the batch is complete.
+        var end: Instant?
+    }
+
+    private var batch: Batch?
     private var startingEndMillis: Instant?
     private var retryMillis: Instant?
 
-    /// - Returns: Since when there has been demand without a break.
-    @discardableResult
-    mutating func noteDemand(_ now: Instant) -> Instant {
-        let since = self.demandSinceMillis ?? now
-        self.demandSinceMillis = since
-        return since
+    /// Nil unless a purchase waits for further pods.
+    var batchEnd: Instant? { self.batch?.end }
+
+    /// - Returns: Whether the pods have waited long enough.
+    mutating func noteDemand(ofPodCount count: Int, _ configuration: ControlLoopConfiguration, _ now: Instant) -> Bool {
+        var batch: Batch = self.batch ?? Batch(since: now)
+        if count > exchange(&batch.podCount, with: count) {
+            let latest: Instant = batch.since + configuration.purchaseDelayMillis
+            batch.end = configuration.purchaseQuietMillis.map { min(latest, now + $0) } ?? latest
+        }
+        if let end = batch.end, end <= now { batch.end = nil }
+        self.batch = batch
+        return batch.end == nil
     }
 
-    mutating func noteNoDemand() { self.demandSinceMillis = nil }
+    mutating func noteNoDemand() { self.batch = nil }
 
     /// - Parameter time: When Berth stops waiting for the first node that is still starting, and buys another node. Nil
     ///   if no pod waits for a starting node.
@@ -27,8 +42,5 @@ struct PurchaseTimes: Sendable {
 
     mutating func forgetRetry() { self.retryMillis = nil }
 
-    /// - Parameter delay: How long demand must last before nodes are bought.
-    func deadlines(delayMillis delay: Int64) -> [Instant] {
-        [self.demandSinceMillis.map { $0 + delay }, self.startingEndMillis, self.retryMillis].compactMap(\.self)
-    }
+    var deadlines: [Instant] { [self.batchEnd, self.startingEndMillis, self.retryMillis].compactMap(\.self) }
 }

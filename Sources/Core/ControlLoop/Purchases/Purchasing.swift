@@ -8,7 +8,7 @@ import SchedulingModel
 /// Its methods throw `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
 struct Purchasing: Sendable {
     private(set) var vain = VainPurchases()
-    private var times = PurchaseTimes()
+    private(set) var times = PurchaseTimes()
     /// When a purchase may next be decided differently without any event.
     private(set) var nextSurvey: Instant?
 
@@ -21,7 +21,7 @@ struct Purchasing: Sendable {
     mutating func scheduleSurvey(_ view: ClusterView) {
         let changes = view.templates.pools.compactMap { $0.nextChange(afterSeconds: view.wallSeconds) }
         let times =
-            self.times.deadlines(delayMillis: view.configuration.purchaseDelayMillis) + view.overdueDeadlines
+            self.times.deadlines + view.overdueDeadlines
             + changes.map { view.configuration.instant(at: WallTime(seconds: $0)) }
         self.nextSurvey = times.earliest(after: view.now)
     }
@@ -52,15 +52,15 @@ struct Purchasing: Sendable {
 
     /// Notes whether pods stay pending in the outlook.
     ///
-    /// - Returns: Whether to buy for them now: they have waited `purchaseDelayMillis`, and the pools' machines have been
-    ///   listed.
+    /// - Returns: Whether to buy for them now: their batch is complete, and the pools' machines have been listed.
     mutating func noteDemand(_ outlook: Outlook, _ view: ClusterView) -> Bool {
         guard !outlook.plan.pending.isEmpty, !view.templates.pools.isEmpty else {
             self.times.noteNoDemand()
             return false
         }
-        let since = self.times.noteDemand(view.now)
-        return view.now >= since + view.configuration.purchaseDelayMillis
+        let pending: [PendingPod] = outlook.plan.pending
+        let isComplete: Bool = self.times.noteDemand(ofPodCount: pending.count, view.configuration, view.now)
+        return (isComplete || pending.contains(where: view.isAboutToGetKarpenterNode))
             && view.launches.areListed(view.templates.pools)
     }
 
