@@ -155,4 +155,26 @@ struct MovesForGangsTests {
         world.apply(.nodeChanged(node))
         #expect(Self.analyse(&world).isEmpty)
     }
+
+    @Test("a younger workload's reservation does not keep an overdue gang from getting one rack")
+    func youngerReservation() {
+        var world = CapacityWorld(pods: [], pool: CapacityWorld.pool(maxNodes: 0), holdsAnalyses: true)
+        var job = Self.pod("job", 8, on: "a2")
+        job.state.stopCost = StopCost(.checkpoints(seconds: 1800))
+        var pods = [job, Self.pod("ends", 8, on: "a1"), Self.pod("fixed", 8, on: "b2", created: 1)]
+        pods[0].state.creationSeconds = 1
+        var groups: [PodGroup] = []
+        for (name, hours) in [("g", 30), ("later", 20)] as [(String, Int64)] {
+            groups.append(PodGroup(key: PodGroupKey(namespace: "ml", name: name), minMember: 2))
+            pods += (0..<2).map { Self.pod("\(name)-\($0)", 8, group: name, created: Self.epoch - hours * 3600) }
+        }
+        let nodes = ["a1", "a2", "b1", "b2"].map { NodeState.gpu($0, count: 8, rack: String($0.prefix(1))) }
+        let topology = Topology(levels: [.init(name: "rack", labelKey: "rack")])
+        world.apply(.observed(ObservedCluster(nodes: nodes, pods: pods, groups: groups, topology: topology)))
+        #expect(Self.analyse(&world).isEmpty)
+        world.apply(.podRemoved(PodKey(namespace: "ml", name: "ends"), uid: "ends"))
+        #expect(Self.analyse(&world).isEmpty)
+        world.pass(90_000)
+        #expect(Self.analyse(&world) == ["move job for g"])
+    }
 }
