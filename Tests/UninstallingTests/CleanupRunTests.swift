@@ -8,7 +8,12 @@ import Testing
 
 @Suite("berth cleanup")
 struct CleanupRunTests {
-    private let transport = FaultyTransport(InProcessTransport(FakeAPIServer(now: { 0 })))
+    private let transport = {
+        var server = FakeAPIServer(now: { 0 })
+        server.define(
+            group: "karpenter.sh", version: "v1", plural: "nodeclaims", kind: "NodeClaim", isNamespaced: false)
+        return FaultyTransport(InProcessTransport(server))
+    }()
     private var client: KubernetesClient { KubernetesClient(transport: self.transport) }
 
     private static let gated = "schedulingGates: [{name: berth.dev/placement}],"
@@ -37,6 +42,14 @@ struct CleanupRunTests {
              spec: {providerID: 'aws:///z/i-1', taints: [{key: berth.dev/giving-back, value: emptying, effect: NoSchedule},
               {key: nvidia.com/gpu, effect: NoSchedule}, {key: berth.dev/interruption, effect: PreferNoSchedule}]}}
             """, in: "nodes")
+    }
+
+    private func deployment(_ name: String, replicas: Int) async throws {
+        let pods =
+            "selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}"
+        try await self.client.create(
+            Self.tree("{metadata: {name: \(name)}, spec: {replicas: \(replicas), \(pods)}}"),
+            in: ResourcePath(apiVersion: "apps/v1", plural: "deployments", namespace: "default"))
     }
 
     private func read(_ path: ResourcePath, _ keys: String...) async throws -> JSONTree? {
@@ -99,6 +112,46 @@ struct CleanupRunTests {
         #expect(try await self.read(.node("n1"), "metadata", "annotations", "karpenter.sh/do-not-disrupt") == "true")
     }
 
+    enum Obstacle: CaseIterable { case gracePeriod, noNodePool, usersValue, refusedPod, unreadableClaims, pause }
+
+    @Test(
+        "a busy node's protection moves to its pods if that is safe",
+        arguments: [nil] + Obstacle.allCases.map(Optional.some))
+    func podProtection(obstacle: Obstacle?) async throws {
+        let mark = "karpenter.sh/do-not-disrupt"
+        try await self.taintedNode()
+        try await self.pod("launcher", spec: "nodeName: n1,", annotations: obstacle == .usersValue ? "\(mark): 1h" : "")
+        for (name, owner, gpus) in [
+            ("model", "ReplicaSet", true), ("web", "ReplicaSet", false), ("agent", "DaemonSet", false),
+        ] {
+            try await self.create(
+                """
+                {metadata: {name: \(name), ownerReferences: [{apiVersion: apps/v1, kind: \(owner), name: o, uid: u}]}, spec: {nodeName: n1,
+                 containers: [{name: c, image: i, resources: {limits: {\(gpus ? "nvidia.com/gpu" : "cpu"): '1'}}}]}}
+                """, in: "pods")
+        }
+        var path = ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodeclaims")
+        let labels = obstacle == .noNodePool ? "" : "karpenter.sh/nodepool: gpu"
+        let spec = obstacle == .gracePeriod ? "terminationGracePeriod: 10m" : ""
+        try await self.client.create(
+            Self.tree(
+                "{apiVersion: karpenter.sh/v1, kind: NodeClaim, metadata: {name: c, labels: {\(labels)}}, spec: {\(spec)}}"
+            ), in: path)
+        path.name = "c"
+        try await self.client.patch(path.subresource("status"), .merge, ["status": ["nodeName": "n1"]])
+        if obstacle == .refusedPod { self.transport.add(.answer(422), to: "PATCH", "/pods/model") }
+        if obstacle == .unreadableClaims { self.transport.add(.answer(403), to: "GET", "/nodeclaims") }
+        if obstacle == .pause { try await self.deployment("berth", replicas: 0) }
+
+        let output = try await self.run().standardOutput
+        let kept = try await self.read(.node("n1"), "metadata", "annotations", mark)
+        #expect((kept == "true") == (obstacle != nil))
+        #expect(output.contains("stay protected") == (obstacle != nil))
+        guard obstacle == nil else { return }
+        #expect(output.hasPrefix("pod default/launcher: added \(mark)\npod default/model: added \(mark)\nnode n1: "))
+        #expect(try await self.read(.pod("default", "model"), "metadata", "annotations", mark) == "true")
+    }
+
     @Test("a dry run writes nothing, and names the changes, the pods that need Berth and the bought machines")
     func dryRun() async throws {
         try await self.taintedNode()
@@ -147,11 +200,7 @@ struct CleanupRunTests {
 
     @Test("the webhook's own Deployment is named while it has replicas", arguments: [0, 2])
     func webhook(replicas: Int) async throws {
-        let pods =
-            "selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}"
-        try await self.client.create(
-            Self.tree("{metadata: {name: berth-webhook}, spec: {replicas: \(replicas), \(pods)}}"),
-            in: ResourcePath(apiVersion: "apps/v1", plural: "deployments", namespace: "default"))
+        try await self.deployment("berth-webhook", replicas: replicas)
         let output = try await self.run().standardOutput
         #expect(output.contains("kubectl -n default scale deployment berth-webhook --replicas=0") == (replicas > 0))
     }

@@ -42,24 +42,29 @@ package struct CleanupRun: Sendable {
         }
         let nodes = try await client.list(.nodes).objects.sorted { $0.key < $1.key }
         let pods = try await client.list(.pods).objects.sorted { $0.key < $1.key }
-        let busy = Set(pods.compactMap(\.nodeOfGPUWork))
+        var busy = Set(pods.compactMap(\.nodeOfGPUWork))
         let claims = try await client.list(
             LaunchClaimObject.collection(self.namespace), ListSelection(labelSelector: LaunchClaimObject.label)
         ).objects.sorted { $0.key < $1.key }
 
-        // Nodes come first, so that the pods find them without taints.
-        var results = await self.perform(nodes.compactMap { Removal(node: $0, busy: busy) }, busy, client)
-        results += await self.perform(pods.compactMap { Removal(pod: $0, gate: self.gate) }, busy, client)
-        let verb = self.isDryRun ? "would remove" : "removed"
-        var lines = results.filter { $0.error == nil }.map {
-            "\($0.removal.title): \(verb) \($0.removal.parts.joined(separator: ", "))"
-        }
+        let kept: Set<String> = busy.intersection(nodes.filter(\.isProtectedByUs).map(\.key.name))
+        let protection: PodProtection = PodProtection(
+            for: kept, pods: pods, nodeClaims: kept.isEmpty ? [] : await self.nodeClaimsAfterUninstall(client))
+        var results = await self.perform(protection.pods.map(CleanupStep.init(protecting:)), busy, client)
+        let exposed: [String] = zip(protection.pods, results).compactMap { $1.error == nil ? nil : $0.nodeOfWork }
+        busy.subtract(protection.nodes.subtracting(exposed))
+        // Nodes come before waiting pods, so that these find them without taints.
+        results += await self.perform(nodes.compactMap { CleanupStep(node: $0, busy: busy) }, busy, client)
+        results += await self.perform(pods.compactMap { CleanupStep(pod: $0, gate: self.gate) }, busy, client)
+        var lines = results.filter { $0.error == nil }.map { $0.step.line(isDryRun: self.isDryRun) }
         if results.isEmpty { lines = ["No pod or node has a gate, nomination or taint of Berth."] }
         lines += Remains.pods(pods) + Remains.protectedNodes(nodes, busy: busy) + Remains.machines(claims, nodes: nodes)
         let bindings = await Self.policyBindings(client)
         lines += Remains.policies(bindings)
-        if await self.hasWebhookReplicas(client) { lines += Remains.webhook(in: self.namespace) }
-        let errors = results.compactMap { result in result.error.map { "error: \(result.removal.title): \($0)" } }
+        if await self.replicaCount(of: "berth-webhook", client) ?? 0 > 0 {
+            lines += Remains.webhook(in: self.namespace)
+        }
+        let errors = results.compactMap { result in result.error.map { "error: \(result.step.title): \($0)" } }
         let warnings = leases.map(\.key.namespace).filter { $0 != self.namespace }.map {
             "warning: Berth has run in the namespace \($0); --namespace \($0) lists the machines that it bought there"
         }
@@ -87,12 +92,18 @@ package struct CleanupRun: Sendable {
         return []
     }
 
-    /// False also if the caller may not read Deployments, like the Job of `helm uninstall`.
-    private func hasWebhookReplicas(_ client: KubernetesClient) async -> Bool {
+    /// Karpenter's NodeClaims. Empty if they cannot be read, or if Berth is only paused and will manage its nodes again.
+    private func nodeClaimsAfterUninstall(_ client: KubernetesClient) async -> [ManifestObject] {
+        guard await self.replicaCount(of: "berth", client) == nil else { return [] }
+        return (try? await client.list(ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodeclaims")).objects) ?? []
+    }
+
+    /// Nil without this Deployment, or if the caller may not read it, like the Job of `helm uninstall`.
+    private func replicaCount(of name: String, _ client: KubernetesClient) async -> Int64? {
         let path: ResourcePath = ResourcePath(
-            apiVersion: "apps/v1", plural: "deployments", namespace: self.namespace, name: "berth-webhook")
-        guard let deployment = try? await client.get(path) else { return false }
-        return JSONTree(deployment.root)[path: ["spec", "replicas"]]?.integer != 0
+            apiVersion: "apps/v1", plural: "deployments", namespace: self.namespace, name: name)
+        guard let deployment = try? await client.get(path) else { return nil }
+        return JSONTree(deployment.root)[path: ["spec", "replicas"]]?.integer ?? 1
     }
 
     /// A running controller would write its taints again, and would see its gangs start in part.
@@ -109,39 +120,39 @@ package struct CleanupRun: Sendable {
             .namespace
     }
 
-    /// - Returns: The results, in the order of `removals`.
+    /// - Returns: The results, in the order of `steps`.
     private func perform(
-        _ removals: [Removal], _ busy: Set<String>, _ client: KubernetesClient
-    ) async -> [(removal: Removal, error: KubernetesError?)] {
-        guard !self.isDryRun else { return removals.map { ($0, nil) } }
+        _ steps: [CleanupStep], _ busy: Set<String>, _ client: KubernetesClient
+    ) async -> [(step: CleanupStep, error: KubernetesError?)] {
+        guard !self.isDryRun else { return steps.map { ($0, nil) } }
         return await withTaskGroup(of: (Int, KubernetesError?).self) { group in
-            var errors = [KubernetesError?](repeating: nil, count: removals.count)
-            for (index, removal) in removals.enumerated() {
+            var errors = [KubernetesError?](repeating: nil, count: steps.count)
+            for (index, step) in steps.enumerated() {
                 if index >= Self.parallelCalls, let (done, error) = await group.next() { errors[done] = error }
-                group.addTask { (index, await Self.perform(removal, busy, client)) }
+                group.addTask { (index, await Self.perform(step, busy, client)) }
             }
             for await (done, error) in group { errors[done] = error }
-            return zip(removals, errors).map { ($0, $1) }
+            return zip(steps, errors).map { ($0, $1) }
         }
     }
 
-    /// - Returns: Nil if the object no longer has what was to be removed, or no longer exists.
+    /// - Returns: Nil if the step has succeeded or is no longer needed.
     private static func perform(
-        _ removal: Removal, _ busy: Set<String>, _ client: KubernetesClient, attempt: Int = 1
+        _ step: CleanupStep, _ busy: Set<String>, _ client: KubernetesClient, attempt: Int = 1
     ) async -> KubernetesError? {
         var failure: KubernetesError?
         // A pod loses its gate even if its status cannot be written.
-        for patch in removal.patches {
+        for patch in step.patches {
             do throws(KubernetesError) { try await client.patch(patch.path, patch.kind, patch.body) } catch {
                 failure = error
             }
         }
-        if failure?.status?.code == 409, removal.path.plural == "nodes", attempt < Self.attemptLimit {
+        if failure?.status?.code == 409, step.path.plural == "nodes", attempt < Self.attemptLimit {
             do throws(KubernetesError) {
                 let node = ManifestObject(
-                    apiVersion: "v1", kind: "Node", value: try await client.get(removal.path).root,
-                    origin: ManifestOrigin(file: removal.path.target))
-                guard let newest = Removal(node: node, busy: busy) else { return nil }
+                    apiVersion: "v1", kind: "Node", value: try await client.get(step.path).root,
+                    origin: ManifestOrigin(file: step.path.target))
+                guard let newest = CleanupStep(node: node, busy: busy) else { return nil }
                 return await Self.perform(newest, busy, client, attempt: attempt + 1)
             } catch { failure = error }
         }

@@ -30,6 +30,10 @@ rules:
   - apiGroups: [""]
     resources: [pods/status]
     verbs: [patch]
+  # Whether Karpenter would wait for a node's protected pods.
+  - apiGroups: [karpenter.sh]
+    resources: [nodeclaims]
+    verbs: [list]
   # Whether a controller still runs.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]

@@ -71,10 +71,13 @@ extension ProviderSetting.NodeClaims: ObjectReadable {
             return nil
         }
         self.expireAfter = Self.duration("expireAfter", fields) ?? self.expireAfter
-        self.terminationGracePeriod = Self.duration("terminationGracePeriod", fields) ?? self.terminationGracePeriod
         self.startupTaints = fields.objects("startupTaints", as: Node.Taint.self).map(Taint.init)
         self.requirements = fields.objects("requirements", as: Requirement.self)
         self.checksNodePoolLimits = fields.boolean("checksNodePoolLimits") ?? false
+        // With a grace period, Karpenter replaces a drifted node even under protected pods. A NodePool has none by default.
+        self.terminationGracePeriod =
+            Self.duration("terminationGracePeriod", fields)
+            ?? (self.checksNodePoolLimits ? "Never" : self.terminationGracePeriod)
         if self.checksNodePoolLimits, self.nodePool == nil {
             fields.report("nodePool", expected: "the name of the NodePool whose limits are checked")
         }

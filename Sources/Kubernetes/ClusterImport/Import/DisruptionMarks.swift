@@ -2,7 +2,7 @@
 package enum DisruptionMarks {
     /// Karpenter also accepts a duration as the value, after which the pod may be evicted. To be safe, Berth treats a
     /// duration as `true`.
-    private static let doNotDisrupt = "karpenter.sh/do-not-disrupt"
+    package static let doNotDisrupt = "karpenter.sh/do-not-disrupt"
     static let safeToEvict = "cluster-autoscaler.kubernetes.io/safe-to-evict"
     private static let scaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
 

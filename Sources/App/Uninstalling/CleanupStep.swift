@@ -5,8 +5,8 @@ import KubernetesClient
 import LoopImport
 import SchedulingModel
 
-/// What Berth left on one pod or node, and the patches that remove it.
-struct Removal {
+/// The patches for one pod or node. Most remove what Berth has left there.
+struct CleanupStep {
     struct Patch {
         let path: ResourcePath
         let kind: KubernetesClient.PatchKind
@@ -19,6 +19,7 @@ struct Removal {
     /// For example `gate` and `nomination`.
     private(set) var parts: [String] = []
     private(set) var patches: [Patch] = []
+    private var addsParts: Bool = false
 
     /// The keys of the taints that this release or an earlier one puts on nodes.
     private static let taintKeys = Set(Taint.renamedKeys.keys).union([
@@ -85,6 +86,20 @@ struct Removal {
         if self.parts.isEmpty { return nil }
         self.patches = [Patch(path: self.path, kind: .merge, body: body)]
     }
+
+    init(protecting pod: ManifestObject) {
+        self.title = "pod \(pod.key.namespace)/\(pod.key.name)"
+        self.path = .pod(pod.key.namespace, pod.key.name)
+        (self.parts, self.addsParts) = ([DisruptionMarks.doNotDisrupt], true)
+        let marks: JSONTree = .object(DisruptionMarks.ofOwnedPod.map { .init($0, "true") })
+        let body: JSONTree = ["metadata": ["uid": .string(pod.uid), "annotations": marks]]
+        self.patches = [Patch(path: self.path, kind: .merge, body: body)]
+    }
+
+    func line(isDryRun: Bool) -> String {
+        let verb: String = self.addsParts ? (isDryRun ? "would add" : "added") : (isDryRun ? "would remove" : "removed")
+        return "\(self.title): \(verb) \(self.parts.joined(separator: ", "))"
+    }
 }
 
 extension ManifestObject {
@@ -97,17 +112,24 @@ extension ManifestObject {
     /// Whether Berth keeps Karpenter and cluster-autoscaler from removing the node.
     var isProtectedByUs: Bool { self.value["metadata"]?["annotations"]?[DisruptionOwner.annotation]?.string == "true" }
 
-    /// The pod's node, if the pod has not ended, requests or claims devices, and is not of a DaemonSet. Any extended
-    /// resource counts, because it may be a pool's `deviceResource`.
+    /// The pod's node, if the pod has not ended, and belongs to neither a DaemonSet nor the node itself.
+    var nodeOfWork: String? {
+        self.hasEnded || self.isOwned(by: "DaemonSet") || self.isOwned(by: "Node")
+            ? nil : self.value["spec"]?["nodeName"]?.string
+    }
+
+    /// `nodeOfWork`, if the pod requests or claims devices. Any extended resource counts, because it may be a pool's
+    /// `deviceResource`.
     var nodeOfGPUWork: String? {
         let spec = self.value["spec"].map(JSONTree.init) ?? [:]
-        let owners = self.value["metadata"]?["ownerReferences"].map { JSONTree($0).elements } ?? []
         let containers = (spec["containers"]?.elements ?? []) + (spec["initContainers"]?.elements ?? [])
         let limits = containers.flatMap { $0[path: ["resources", "limits"]]?.members ?? [] }
-        guard !self.hasEnded, !owners.contains(where: { $0["kind"]?.string == "DaemonSet" }),
-            spec["resourceClaims"] != nil || limits.contains(where: { ResourceName($0.key).isExtended })
-        else { return nil }
-        return spec["nodeName"]?.string
+        return spec["resourceClaims"] != nil || limits.contains(where: { ResourceName($0.key).isExtended })
+            ? self.nodeOfWork : nil
+    }
+
+    func isOwned(by kind: String) -> Bool {
+        self.value["metadata"]?["ownerReferences"]?.elements.contains { $0["kind"]?.string == kind } ?? false
     }
 
     private var hasEnded: Bool { ["Succeeded", "Failed"].contains(self.value["status"]?["phase"]?.string) }

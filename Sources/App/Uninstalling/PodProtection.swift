@@ -1,0 +1,40 @@
+import ClusterImport
+import KubernetesAPI
+
+/// Moves Berth's protection from busy nodes to their pods, so that Karpenter removes each node after its work.
+struct PodProtection {
+    /// The nodes that need no protection once their `pods` have it.
+    private(set) var nodes: Set<String> = []
+    /// The pods that lack the annotation.
+    private(set) var pods: [ManifestObject] = []
+
+    /// - Parameter busy: The nodes with GPU pods that Berth protects.
+    init(for busy: Set<String>, pods: [ManifestObject], nodeClaims: [ManifestObject]) {
+        let work: [String?: [ManifestObject]] = Dictionary(grouping: pods.filter(\.needsProtection), by: \.nodeOfWork)
+        for node in busy.intersection(nodeClaims.compactMap(\.nodeThatWaitsForPods)).sorted() {
+            let open: [ManifestObject] = work[node, default: []].filter { $0.disruptionMark != "true" }
+            // Another value is a user's, and may not keep the pod.
+            guard open.allSatisfy({ $0.disruptionMark == nil }) else { continue }
+            self.nodes.insert(node)
+            self.pods += open
+        }
+    }
+}
+
+extension ManifestObject {
+    /// The node of a NodeClaim that Karpenter removes when it is empty, and never under a protected pod. With a grace period, drift
+    /// would end such a pod.
+    fileprivate var nodeThatWaitsForPods: String? {
+        guard self.value["metadata"]?["labels"]?["karpenter.sh/nodepool"] != nil,
+            self.value["spec"]?["terminationGracePeriod"] == nil
+        else { return nil }
+        return self.value["status"]?["nodeName"]?.string
+    }
+
+    /// A pod without GPUs may be the launcher of a job. Only a Deployment's is sure to lose nothing.
+    fileprivate var needsProtection: Bool { !self.isOwned(by: "ReplicaSet") || self.nodeOfGPUWork != nil }
+
+    fileprivate var disruptionMark: String? {
+        self.value["metadata"]?["annotations"]?[DisruptionMarks.doNotDisrupt]?.string
+    }
+}
