@@ -1,6 +1,7 @@
 import ClusterHistory
 import CommandIO
 import SchedulingModel
+import TraceReplay
 
 extension Comparison {
     /// What the replay had to assume for this history, as sentences.
@@ -101,7 +102,23 @@ extension Comparison {
                 + "had GPUs. Machines on demand never sell out.",
             Self.note(
                 self.work.displacedPodCount, "Pods without GPUs on the replaced nodes", "are assumed to fit elsewhere"),
+            self.paceAssumption,
         ]
+    }
+
+    private var paceAssumption: String? {
+        let changes: [(Int64, Int)] = self.berth.schedule.machines.flatMap {
+            [($0.launchSeconds, 1), ($0.endSeconds, -1)]
+        }
+        var (count, most): (Int, Int) = (0, 0)
+        for (_, change) in changes.sorted(by: <) {
+            count += change
+            most = max(most, count)
+        }
+        guard case let pause = JobReplay.secondsBetweenPurchases(machineCount: most), pause > 1 else { return nil }
+        return
+            "To save time, the replay decides what to buy and remove only every \(Figure.duration(Double(pause))) at its "
+            + "largest size. So its waits are too long, and its bill is less exact."
     }
 
     private var nodeAssumptions: [String?] {

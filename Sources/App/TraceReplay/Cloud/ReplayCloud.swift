@@ -33,6 +33,8 @@ struct ReplayCloud {
     private(set) var machines: [BoughtMachine] = []
     /// By the position in `machines`.
     private var running: [Int: Running] = [:]
+    /// The running machines that have yet to join, or that a trace may reclaim. Time changes no others.
+    private var changing: Set<Int> = []
     private var version: UInt64 = 0
 
     /// - Parameters:
@@ -46,6 +48,7 @@ struct ReplayCloud {
     }
 
     var isEmpty: Bool { self.running.isEmpty }
+    var runningCount: Int { self.running.count }
 
     func machine(of node: NodeName) -> BoughtMachine? { self.position(of: node.rawValue).map { self.machines[$0] } }
 
@@ -69,7 +72,8 @@ struct ReplayCloud {
     // MARK: Time
 
     func nextChange(afterSeconds now: Int64) -> Int64? {
-        self.running.compactMap { position, running -> Int64? in
+        self.changing.compactMap { position -> Int64? in
+            guard let running = self.running[position] else { return nil }
             let machine = self.machines[position]
             let capacity = machine.offering.key.capacityType == .spot ? self.capacities[machine.offering.key.zone] : nil
             let notice = capacity.map { $0.nextTick(afterSeconds: now + self.noticeSeconds) - self.noticeSeconds }
@@ -81,11 +85,13 @@ struct ReplayCloud {
     /// Lets machines join and end, and announces the ends that the traces demand.
     mutating func advance(toSeconds now: Int64) -> [Event] {
         var events: [Event] = []
-        for (position, running) in self.running.sorted(by: { $0.key < $1.key }) {
+        for position in self.changing.sorted() {
+            guard let running = self.running[position] else { continue }
             if self.machines[position].endSeconds <= now {
                 events += self.end(position, atSeconds: now)
             } else if !running.hasJoined, running.usableSeconds <= now {
                 self.running[position]?.hasJoined = true
+                if self.capacities.isEmpty { self.changing.remove(position) }
                 events.append(.nodeChanged(running.node))
             }
         }
@@ -110,6 +116,7 @@ struct ReplayCloud {
     private mutating func end(_ position: Int, atSeconds now: Int64) -> [Event] {
         guard let running = self.running.removeValue(forKey: position) else { return [] }
         self.machines[position].endSeconds = now
+        self.changing.remove(position)
         return running.hasJoined ? [.nodeRemoved(running.node.name)] : []
     }
 
@@ -165,6 +172,7 @@ struct ReplayCloud {
             node.providerID = "sim:///\(claim.offering.zone)/\(node.name)"
             self.running[position] = Running(token: claim.token, usableSeconds: now + pool.bootSeconds, node: node)
         }
+        self.changing.formUnion(positions)
         return .launched(positions.map(self.id))
     }
 

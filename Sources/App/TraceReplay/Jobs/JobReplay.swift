@@ -151,9 +151,12 @@ package struct JobReplay: LoopReplay {
 
     package var analysisPauseSeconds: Int64 {
         // Only analyses buy nodes.
-        guard self.cloud == nil else { return 1 }
+        if let cloud { return self.script == nil ? 1 : Self.secondsBetweenPurchases(machineCount: cloud.runningCount) }
         return self.hurriesUntilSeconds <= self.now ? self.calmSecondsBetweenAnalyses : Self.secondsBetweenAnalyses
     }
+
+    /// For a history. Each analysis covers all machines, so the time would otherwise grow with the square of a large cluster.
+    package static func secondsBetweenPurchases(machineCount: Int) -> Int64 { Int64(max(1, (machineCount - 100) / 10)) }
 
     /// A replay prints no reasons, and only the first estimate of each job.
     package var analysisDetail: PlanDetail {
@@ -169,7 +172,9 @@ package struct JobReplay: LoopReplay {
     }
 
     package mutating func note(_ output: Output, after events: [Event]) {
-        if self.loop.isAnalysisAwaited { self.nextAnalysisSeconds = min(self.nextAnalysisSeconds, self.now + 1) }
+        if self.loop.isAnalysisAwaited || self.loop.isPurchaseDue {
+            self.nextAnalysisSeconds = min(self.nextAnalysisSeconds, self.now + 1)
+        }
         self.noteEstimates()
     }
 
