@@ -45,7 +45,8 @@ struct Comparison {
             }
             return Side(schedule, work)
         }
-        let background: BackgroundReplay<Schedule>? = (isParallel ? cluster.withoutSpot : nil).map { cluster in
+        let background: BackgroundReplay<Schedule, JobReplayFault>? = (isParallel ? cluster.withoutSpot : nil).map {
+            cluster in
             BackgroundReplay { () throws(JobReplayFault) in try replay.run(on: cluster, configuration) { _ in } }
         }
         self.berth = try side(on: cluster, "")

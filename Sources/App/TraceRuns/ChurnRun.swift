@@ -45,13 +45,18 @@ package struct ChurnRun: Sendable {
         let ranks: [Int] = ArrivalSequence.drawRanks(trace.nodes.count, seed: self.seed)
         let sequence: ArrivalSequence = ArrivalSequence(pods: stream.pods, nodeRanks: ranks)
         let replay: ChurnReplay = ChurnReplay(trace, stream)
-        return try [
-            ("berth", replay.run(BerthReplayPolicy(trace, sequence, usesGate: self.mechanism == .gate))),
-            ("best-fit", replay.run(ScoringPolicy(.bestFit, trace, nodeRanks: ranks))),
-            ("fewest-gpus", replay.run(ScoringPolicy(.fewestGPUs, trace, nodeRanks: ranks))),
-            ("most-allocated", replay.run(ScoringPolicy(.mostAllocated, trace, nodeRanks: ranks))),
-            ("fgd", replay.run(FragmentationGradientPolicy(trace, nodeRanks: ranks))),
-        ]
+        let scoring: BackgroundReplay<[Row], ReplayFault> = BackgroundReplay { () throws(ReplayFault) in
+            try [
+                ("best-fit", replay.run(ScoringPolicy(.bestFit, trace, nodeRanks: ranks))),
+                ("fewest-gpus", replay.run(ScoringPolicy(.fewestGPUs, trace, nodeRanks: ranks))),
+                ("most-allocated", replay.run(ScoringPolicy(.mostAllocated, trace, nodeRanks: ranks))),
+            ]
+        }
+        let gradient: BackgroundReplay<ChurnFigures, ReplayFault> = BackgroundReplay { () throws(ReplayFault) in
+            try replay.run(FragmentationGradientPolicy(trace, nodeRanks: ranks))
+        }
+        let own: ChurnFigures = try replay.run(BerthReplayPolicy(trace, sequence, usesGate: self.mechanism == .gate))
+        return try [("berth", own)] + scoring.wait() + [("fgd", gradient.wait())]
     }
 
     private func json(_ rows: [Row]) -> String {

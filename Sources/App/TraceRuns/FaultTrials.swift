@@ -46,7 +46,7 @@ package struct FaultTrials {
             ("Without memory", "withoutMemory", forgetting), ("With memory", "withMemory", remembering),
             ("With memory and spares", "withSpares", sparing),
         ]
-        let others: [BackgroundReplay<[JobOutcome]>] = trials.dropFirst().map { _, _, setup in
+        let others: [BackgroundReplay<[JobOutcome], JobReplayFault>] = trials.dropFirst().map { _, _, setup in
             BackgroundReplay { () throws(JobReplayFault) in
                 var other: JobReplay = JobReplay(setup)
                 return try other.run()

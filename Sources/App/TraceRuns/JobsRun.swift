@@ -217,7 +217,7 @@ package struct JobsRun {
     }
 
     /// Nil if the pools have no spot offering. The replay fails if a job would never start without one.
-    private static func startBillWithoutSpot(_ original: JobReplay.Setup) -> BackgroundReplay<Bill>? {
+    private static func startBillWithoutSpot(_ original: JobReplay.Setup) -> BackgroundReplay<Bill, JobReplayFault>? {
         guard let cluster = original.cluster.withoutSpot else { return nil }
         return BackgroundReplay { () throws(JobReplayFault) in
             var setup: JobReplay.Setup = original

@@ -51,7 +51,7 @@ package struct ServicesRun {
                 ledgerFile, inputs: [self.servicesFile, self.demandFile, self.configurationFile] + traces)
         }
         let configuration = ControlLoopConfiguration(replaying: settings)
-        let withoutSpot: BackgroundReplay<ServiceFigures>? = cluster.withoutSpot.map { cluster in
+        let withoutSpot: BackgroundReplay<ServiceFigures, JobReplayFault>? = cluster.withoutSpot.map { cluster in
             BackgroundReplay { () throws(JobReplayFault) in
                 var replay = ServiceReplay(services, on: cluster, spot: spot, configuration: configuration)
                 try replay.run()

@@ -28,7 +28,7 @@ package struct SpotRun: Sendable {
     package func respond() -> CommandResponse {
         do {
             let markets = try SpotTraceFolder(path: self.folder).markets()
-            let replays: [BackgroundReplay<SpotFigures>] = markets.map { market in
+            let replays: [BackgroundReplay<SpotFigures, JobReplayFault>] = markets.map { market in
                 BackgroundReplay { () throws(JobReplayFault) in try self.figures(of: market) }
             }
             let figures = try zip(markets, replays).map { ($0.name, try $1.wait()) }

@@ -14,7 +14,7 @@ package struct ChurnFigures: Sendable {
 }
 
 /// Runs a `ChurnStream` with a policy. There is no queue: a pod that fits no node is refused, and the policy never sees it.
-package struct ChurnReplay {
+package struct ChurnReplay: Sendable {
     private let trace: OpenbTrace
     private let arrivals: [ChurnStream.Arrival]
 
