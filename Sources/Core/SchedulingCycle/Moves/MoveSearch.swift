@@ -107,9 +107,8 @@ package struct MoveSearch {
         let missingCount = self.state.groups.podMinimum(of: top) - members.count { all[$0].node != nil }
         var open = self.state.everyNode
         // Later workloads often reserve the very nodes on which the gang starts, because its pods are the youngest.
-        let hasTurn: Bool = placedCount > 0 && all[worker].nominatedNode != nil
         for held in self.plan.reservations where held.standIn == nil && held.group != gang {
-            if hasTurn, self.givesWay(held, to: all[worker]) { continue }
+            if placedCount > 0, self.givesWay(held, to: all[worker]) { continue }
             for node in held.nodes.compactMap(self.snapshot.nodeIndex) { open.remove(node) }
         }
         return Need(
@@ -119,13 +118,13 @@ package struct MoveSearch {
             racks: Racks(for: worker, &self.state))
     }
 
-    /// Whether the reservation's workload is behind the pod in the queue, and was promised no latest start.
+    /// Whether the reservation's workload has the pod's priority, has waited no longer, and was promised no latest start.
     private func givesWay(_ held: Reservation, to pod: PodState) -> Bool {
         guard held.cause == .longWait, let holder = held.places.first?.pod,
             let entry = self.plan.queue.first(where: { $0.group == held.group && $0.pods.contains(holder) })
         else { return false }
         if case .latest = entry.start { return false }
-        return (entry.priority, pod.waitingSinceSeconds ?? .max) <= (pod.priority, entry.waitingSinceSeconds ?? .min)
+        return entry.priority == pod.priority && pod.waitingSinceSeconds ?? .max <= entry.waitingSinceSeconds ?? .min
     }
 
     /// The axis on which all workers need one domain.
