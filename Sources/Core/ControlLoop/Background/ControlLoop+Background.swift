@@ -17,7 +17,11 @@ extension ControlLoop {
     }
 
     /// Whether pods have been gathered for a purchase, which now waits only for the analysis.
-    package var isPurchaseDue: Bool { self.purchasing.times.batchEnd.map { $0 <= self.now } ?? false }
+    package var isPurchaseDue: Bool {
+        // A survey may end before it looks at purchases, so any later one counts.
+        guard let end = self.purchasing.times.batchEnd, end <= self.now else { return false }
+        return self.published?.atMillis ?? .min < end.millis
+    }
 
     /// Asks for an analysis because something that only its report shows has changed.
     package mutating func requestAnalysis() {
