@@ -112,7 +112,9 @@ struct CleanupRunTests {
         #expect(try await self.read(.node("n1"), "metadata", "annotations", "karpenter.sh/do-not-disrupt") == "true")
     }
 
-    enum Obstacle: CaseIterable { case gracePeriod, noNodePool, usersValue, refusedPod, unreadableClaims, pause }
+    enum Obstacle: CaseIterable {
+        case gracePeriod, noNodePool, usersValue, refusedPod, unreadableClaims, pause, doubt, replica
+    }
 
     @Test(
         "a busy node's protection moves to its pods if that is safe",
@@ -122,7 +124,8 @@ struct CleanupRunTests {
         try await self.taintedNode()
         try await self.pod("launcher", spec: "nodeName: n1,", annotations: obstacle == .usersValue ? "\(mark): 1h" : "")
         for (name, owner, gpus) in [
-            ("model", "ReplicaSet", true), ("web", "ReplicaSet", false), ("agent", "DaemonSet", false),
+            ("model", obstacle == .replica ? "ReplicaSet" : "Job", true), ("web", "ReplicaSet", false),
+            ("agent", "DaemonSet", false),
         ] {
             try await self.create(
                 """
@@ -141,6 +144,7 @@ struct CleanupRunTests {
         try await self.client.patch(path.subresource("status"), .merge, ["status": ["nodeName": "n1"]])
         if obstacle == .refusedPod { self.transport.add(.answer(422), to: "PATCH", "/pods/model") }
         if obstacle == .unreadableClaims { self.transport.add(.answer(403), to: "GET", "/nodeclaims") }
+        if obstacle == .doubt { self.transport.add(.answer(403), to: "GET", "/deployments/berth") }
         if obstacle == .pause { try await self.deployment("berth", replicas: 0) }
 
         let output = try await self.run().standardOutput

@@ -49,7 +49,7 @@ package struct CleanupRun: Sendable {
 
         let kept: Set<String> = busy.intersection(nodes.filter(\.isProtectedByUs).map(\.key.name))
         let protection: PodProtection = PodProtection(
-            for: kept, pods: pods, nodeClaims: kept.isEmpty ? [] : await self.nodeClaimsAfterUninstall(client))
+            for: kept, pods: pods, nodeClaims: kept.isEmpty ? [] : await self.nodeClaimsAfterUninstall(leases, client))
         var results = await self.perform(protection.pods.map(CleanupStep.init(protecting:)), busy, client)
         let exposed: [String] = zip(protection.pods, results).compactMap { $1.error == nil ? nil : $0.nodeOfWork }
         busy.subtract(protection.nodes.subtracting(exposed))
@@ -61,7 +61,7 @@ package struct CleanupRun: Sendable {
         lines += Remains.pods(pods) + Remains.protectedNodes(nodes, busy: busy) + Remains.machines(claims, nodes: nodes)
         let bindings = await Self.policyBindings(client)
         lines += Remains.policies(bindings)
-        if await self.replicaCount(of: "berth-webhook", client) ?? 0 > 0 {
+        if await self.hasWebhookReplicas(client) {
             lines += Remains.webhook(in: self.namespace)
         }
         let errors = results.compactMap { result in result.error.map { "error: \(result.step.title): \($0)" } }
@@ -92,18 +92,28 @@ package struct CleanupRun: Sendable {
         return []
     }
 
-    /// Karpenter's NodeClaims. Empty if they cannot be read, or if Berth is only paused and will manage its nodes again.
-    private func nodeClaimsAfterUninstall(_ client: KubernetesClient) async -> [ManifestObject] {
-        guard await self.replicaCount(of: "berth", client) == nil else { return [] }
+    /// Karpenter's NodeClaims. Empty if they cannot be read, or if Berth may only be paused and manage its nodes again.
+    private func nodeClaimsAfterUninstall(
+        _ leases: [ManifestObject], _ client: KubernetesClient
+    ) async -> [ManifestObject] {
+        guard leases.allSatisfy({ $0.key.namespace == self.namespace }) else { return [] }
+        do throws(KubernetesError) {
+            _ = try await client.get(self.deployment("berth"))
+            return []
+        } catch {
+            guard error.status?.code == 404 else { return [] }
+        }
         return (try? await client.list(ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodeclaims")).objects) ?? []
     }
 
-    /// Nil without this Deployment, or if the caller may not read it, like the Job of `helm uninstall`.
-    private func replicaCount(of name: String, _ client: KubernetesClient) async -> Int64? {
-        let path: ResourcePath = ResourcePath(
-            apiVersion: "apps/v1", plural: "deployments", namespace: self.namespace, name: name)
-        guard let deployment = try? await client.get(path) else { return nil }
-        return JSONTree(deployment.root)[path: ["spec", "replicas"]]?.integer ?? 1
+    /// False also if the caller may not read that Deployment, like the Job of `helm uninstall`.
+    private func hasWebhookReplicas(_ client: KubernetesClient) async -> Bool {
+        guard let deployment = try? await client.get(self.deployment("berth-webhook")) else { return false }
+        return JSONTree(deployment.root)[path: ["spec", "replicas"]]?.integer != 0
+    }
+
+    private func deployment(_ name: String) -> ResourcePath {
+        ResourcePath(apiVersion: "apps/v1", plural: "deployments", namespace: self.namespace, name: name)
     }
 
     /// A running controller would write its taints again, and would see its gangs start in part.

@@ -1,7 +1,7 @@
 import ClusterImport
 import KubernetesAPI
 
-/// Moves Berth's protection from busy nodes to their pods, so that Karpenter removes each node after its work.
+/// Moves Berth's protection from the nodes of jobs to their pods, so that Karpenter removes each node after its work.
 struct PodProtection {
     /// The nodes that need no protection once their `pods` have it.
     private(set) var nodes: Set<String> = []
@@ -13,8 +13,9 @@ struct PodProtection {
         let work: [String?: [ManifestObject]] = Dictionary(grouping: pods.filter(\.needsProtection), by: \.nodeOfWork)
         for node in busy.intersection(nodeClaims.compactMap(\.nodeThatWaitsForPods)).sorted() {
             let open: [ManifestObject] = work[node, default: []].filter { $0.disruptionMark != "true" }
-            // Another value is a user's, and may not keep the pod.
-            guard open.allSatisfy({ $0.disruptionMark == nil }) else { continue }
+            // Another value is a user's, and may not keep the pod. Karpenter would not replace a protected replica
+            // before its node expires or is reclaimed.
+            guard open.allSatisfy({ $0.disruptionMark == nil && !$0.isReplica }) else { continue }
             self.nodes.insert(node)
             self.pods += open
         }
@@ -33,6 +34,8 @@ extension ManifestObject {
 
     /// A pod without GPUs may be the launcher of a job. Only a Deployment's is sure to lose nothing.
     fileprivate var needsProtection: Bool { !self.isOwned(by: "ReplicaSet") || self.nodeOfGPUWork != nil }
+
+    fileprivate var isReplica: Bool { self.isOwned(by: "ReplicaSet") || self.isOwned(by: "StatefulSet") }
 
     fileprivate var disruptionMark: String? {
         self.value["metadata"]?["annotations"]?[DisruptionMarks.doNotDisrupt]?.string

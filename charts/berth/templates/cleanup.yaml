@@ -47,6 +47,11 @@ metadata:
   namespace: {{ .Release.Namespace }}
   {{- include "berth.cleanupRights" . | nindent 2 }}
 rules:
+  # Whether Berth is only paused.
+  - apiGroups: [apps]
+    resources: [deployments]
+    resourceNames: [berth]
+    verbs: [get]
   # The records of bought machines.
   - apiGroups: [""]
     resources: [configmaps]
