@@ -1,7 +1,6 @@
 import ClusterHistory
 import CommandIO
 import SchedulingModel
-import TraceReplay
 
 extension Comparison {
     /// What the replay had to assume for this history, as sentences.

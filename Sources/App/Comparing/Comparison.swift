@@ -79,7 +79,7 @@ struct Comparison {
     ) -> Figure {
         Figure(
             key: key, title: title, unit: unit, observed: value(self.observed), berth: value(self.berth),
-            noise: unit == .seconds ? Self.noiseSeconds : noise)
+            noise: unit == .seconds ? max(Self.noiseSeconds, Double(self.berth.secondsBetweenPurchases)) : noise)
     }
 
     private var waitFigures: [Figure] {

@@ -1,3 +1,5 @@
+import TraceReplay
+
 /// What happened in a history, or in one of its replays.
 struct Side {
     let schedule: Schedule
@@ -23,6 +25,17 @@ struct Side {
     /// Nil if no node has a price.
     var billUSD: Double? {
         self.schedule.nodes.contains { $0.dollarsPerHour != nil } ? self.timeline.total(.paidDollars) : nil
+    }
+
+    /// The replay's pause when it had the most machines.
+    var secondsBetweenPurchases: Int64 {
+        let changes: [(Int64, Int)] = self.schedule.machines.flatMap { [($0.launchSeconds, 1), ($0.endSeconds, -1)] }
+        var (count, most): (Int, Int) = (0, 0)
+        for (_, change) in changes.sorted(by: <) {
+            count += change
+            most = max(most, count)
+        }
+        return JobReplay.secondsBetweenPurchases(machineCount: most)
     }
 
     var usdPerGPUHour: Double? { self.gpuHours > 0 ? self.billUSD.map { $0 / self.gpuHours } : nil }
