@@ -55,6 +55,8 @@ extension ControlLoop {
         if self.hasPools {
             facts.avoidedNodes = self.oversizedNodes.review(self.kept.changedPods, lost: facts.lostReplicas, view)
             facts.pods.formUnion(facts.avoidedNodes.keys)
+            facts.boughtNodes = view.podsAwaiting(self.kept.changedNodes)
+            facts.pods.formUnion(facts.boughtNodes.keys)
         }
         self.holds.review(view)
         (facts.standIns, facts.restartedGangs) = (self.holds.standIns(view), self.holds.restartedGangs)

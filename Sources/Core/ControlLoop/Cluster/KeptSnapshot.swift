@@ -73,6 +73,8 @@ struct DecidedFacts {
     var standIns: [PodKey: PodState] = [:]
     var restartedGangs: [PodGroupKey: Int64] = [:]
     var lostReplicas: [PodKey: Replica.Loss] = [:]
+    /// See `ClusterView.podsAwaiting`. It lasts for the one cycle in which the node has changed, and is not written to the pod.
+    var boughtNodes: [PodKey: NodeName] = [:]
     /// See `OversizedNodes`.
     var avoidedNodes: [PodKey: [NodeName]] = [:]
     var probation = Probation()
