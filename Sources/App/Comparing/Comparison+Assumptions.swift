@@ -106,15 +106,7 @@ extension Comparison {
     }
 
     private var paceAssumption: String? {
-        let changes: [(Int64, Int)] = self.berth.schedule.machines.flatMap {
-            [($0.launchSeconds, 1), ($0.endSeconds, -1)]
-        }
-        var (count, most): (Int, Int) = (0, 0)
-        for (_, change) in changes.sorted(by: <) {
-            count += change
-            most = max(most, count)
-        }
-        guard case let pause = JobReplay.secondsBetweenPurchases(machineCount: most), pause > 1 else { return nil }
+        guard case let pause = self.berth.secondsBetweenPurchases, pause > 1 else { return nil }
         return
             "To save time, the replay decides what to buy and remove only every \(Figure.duration(Double(pause))) at its "
             + "largest size. So its waits are too long, and its bill is less exact."
