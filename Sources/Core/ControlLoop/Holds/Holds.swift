@@ -323,7 +323,7 @@ struct Holds: Sendable {
         }
         let claims = self.launchEnds.keys.sorted().compactMap { view.launches[$0]?.claim }
         for case (let gang?, let claims) in Dictionary(grouping: claims, by: \.group) {
-            pods += Self.standIns(of: gang, onNodesOf: claims, view)
+            pods += self.standIns(of: gang, onNodesOf: claims, view)
         }
         for claim in self.replacements.sorted().compactMap({ view.launches[$0]?.claim }) {
             pods += Self.standIns(onNodesOf: claim, from: pods.count, view)
@@ -346,8 +346,19 @@ struct Holds: Sendable {
         }
     }
 
-    /// Spreads the waiting members evenly over the machines of their launches, as far as those have nodes.
-    private static func standIns(
+    /// The members that wait, or else those that have lost their nodes or are about to. A Job creates a successor only after a back-off.
+    private func membersNeedingNodes(of gang: PodGroupKey, _ view: ClusterView) -> [PodState] {
+        func isGone(_ node: NodeName) -> Bool { view.nodes[node] == nil || view.interrupted.notices[node] != nil }
+        let members: [ObservedPod] = view.stayingMembers(of: gang).filter(\.state.usesDevices)
+        let waiting: [PodState] = members.filter { view.place(of: $0) == nil }.map(\.state)
+        guard waiting.isEmpty else { return waiting }
+        let lost: [Successor] = self.successors[StandIn(for: .gang(gang), because: .lostMember)] ?? []
+        return lost.filter { isGone($0.node) }.map(\.pod)
+            + view.boundMembers(of: gang).filter { $0.usesDevices && $0.node.map(isGone) == true }
+    }
+
+    /// Spreads those members evenly over the machines of their launches, as far as those have nodes.
+    private func standIns(
         of gang: PodGroupKey, onNodesOf claims: [LaunchClaim], _ view: ClusterView
     ) -> [PodState] {
         let named = claims.flatMap(\.machines).filter { $0.phase != .leaving }.compactMap {
@@ -355,10 +366,10 @@ struct Holds: Sendable {
         }
         let nodes = named + claims.filter { $0.phase == .launching }.flatMap(view.earlyNodes)
         guard !nodes.isEmpty else { return [] }
-        let waiting = view.stayingMembers(of: gang).filter { $0.state.usesDevices && view.place(of: $0) == nil }
         let machineCount = max(nodes.count, claims.reduce(0) { $0 + $1.count })
         let standIn = StandIn(for: .gang(gang), because: .newNodes)
-        return waiting.map(\.state).sorted { $0.key < $1.key }.enumerated().compactMap { number, pod in
+        return self.membersNeedingNodes(of: gang, view).sorted { $0.key < $1.key }.enumerated().compactMap {
+            number, pod in
             nodes.dropFirst(number % machineCount).first.map {
                 pod.standingIn(standIn, number: number, on: $0, view.configuration.planner.queue)
             }
