@@ -40,6 +40,7 @@ struct OversizedNodes: Sendable {
             // A newer machine may have been bought for the pod.
             let nodes: [NodeName] = empty.filter {
                 sum < view.price(of: $0.claim) / 2
+                    && view.nodes[$0.node].map(entry.pod.constraints.selects) == true
                     && $0.claim.sinceMillis / 1000 < Self.creationSeconds(of: entry.pod, view)
             }.map(\.node)
             avoided[entry.pod.key] = nodes.isEmpty ? nil : nodes
@@ -55,7 +56,15 @@ struct OversizedNodes: Sendable {
     static func explaining(_ plan: Plan, _ avoided: [PodKey: [NodeName]]) -> Plan {
         guard !avoided.isEmpty else { return plan }
         var plan: Plan = plan
-        plan.queue.removeAll { $0.pods.contains { avoided[$0] != nil } }
+        let kept: [Int] = plan.queue.indices.filter { plan.queue[$0].pods.allSatisfy { avoided[$0] == nil } }
+        let newIndexes: [Int: Int] = Dictionary(uniqueKeysWithValues: zip(kept, 0...))
+        plan.queue = kept.map { index in
+            var entry: QueueEntry = plan.queue[index]
+            let ahead: [Int] = entry.ahead.compactMap { newIndexes[$0] }
+            entry.position? -= entry.ahead.count - ahead.count
+            entry.ahead = ahead
+            return entry
+        }
         for (index, pending) in plan.pending.enumerated() where pending.reason.isForLackOfNodes {
             guard let node = avoided[pending.pod]?.first else { continue }
             let detail: String =
