@@ -45,6 +45,8 @@ struct Holds: Sendable {
     private static let requeueMillis: Int64 = 3_900_000
     /// How long a gang has to take its nodes after the last one has joined.
     private static let launchMillis: Int64 = 30_000
+    /// The same if members are displaced: the rest of a notice, and then the time for their successors.
+    private static let displacedMillis: Int64 = 240_000
     /// How long a restarted gang may have no pods, at least.
     private static let restartSeconds: Int64 = 600
     /// The most successors that are stored. They take about half of what a ConfigMap may hold.
@@ -301,7 +303,10 @@ struct Holds: Sendable {
             self.replacements.remove(token)
         }
         for (token, end) in self.launchEnds where view.launches[token]?.claim.expectsMachines != true {
-            self.launchEnds[token] = end > view.now ? min(end, view.now + Self.launchMillis) : nil
+            let awaitsSuccessors: Bool =
+                view.launches[token]?.claim.group.map { !self.displacedMembers(of: $0, view).isEmpty } ?? false
+            let millis: Int64 = awaitsSuccessors ? Self.displacedMillis : Self.launchMillis
+            self.launchEnds[token] = end > view.now ? min(end, view.now + millis) : nil
         }
     }
 
@@ -346,18 +351,19 @@ struct Holds: Sendable {
         }
     }
 
-    /// The members that wait, or else those that have lost their nodes or are about to. A Job creates a successor only after a back-off.
-    private func membersNeedingNodes(of gang: PodGroupKey, _ view: ClusterView) -> [PodState] {
-        func isGone(_ node: NodeName) -> Bool { view.nodes[node] == nil || view.interrupted.notices[node] != nil }
-        let members: [ObservedPod] = view.stayingMembers(of: gang).filter(\.state.usesDevices)
-        let waiting: [PodState] = members.filter { view.place(of: $0) == nil }.map(\.state)
-        guard waiting.isEmpty else { return waiting }
+    /// The members that have lost their nodes, or will soon. A Job creates a successor only after a back-off.
+    private func displacedMembers(of gang: PodGroupKey, _ view: ClusterView) -> [PodState] {
+        func isGone(_ node: NodeName) -> Bool {
+            view.nodes[node] == nil || view.interrupted.notices[node] != nil
+        }
+        let present: [PodState] = view.gangs.groups(of: gang).flatMap { view.cluster.members(of: $0.key) }.map(\.state)
+            .filter { $0.usesDevices && $0.node.map(isGone) == true && !view.outlastsNotice($0) }
+        let keys: Set<PodKey> = Set(present.map(\.key))
         let lost: [Successor] = self.successors[StandIn(for: .gang(gang), because: .lostMember)] ?? []
-        return lost.filter { isGone($0.node) }.map(\.pod)
-            + view.boundMembers(of: gang).filter { $0.usesDevices && $0.node.map(isGone) == true }
+        return present + lost.filter { isGone($0.node) && !keys.contains($0.pod.key) }.map(\.pod)
     }
 
-    /// Spreads those members evenly over the machines of their launches, as far as those have nodes.
+    /// Spreads the waiting or displaced members evenly over the machines of their launches, as far as those have nodes.
     private func standIns(
         of gang: PodGroupKey, onNodesOf claims: [LaunchClaim], _ view: ClusterView
     ) -> [PodState] {
@@ -366,9 +372,12 @@ struct Holds: Sendable {
         }
         let nodes = named + claims.filter { $0.phase == .launching }.flatMap(view.earlyNodes)
         guard !nodes.isEmpty else { return [] }
+        let waiting = view.stayingMembers(of: gang).filter { $0.state.usesDevices && view.place(of: $0) == nil }
+        let displaced: [PodState] = self.displacedMembers(of: gang, view)
+        let members: [PodState] = displaced.count > waiting.count ? displaced : waiting.map(\.state)
         let machineCount = max(nodes.count, claims.reduce(0) { $0 + $1.count })
         let standIn = StandIn(for: .gang(gang), because: .newNodes)
-        return self.membersNeedingNodes(of: gang, view).sorted { $0.key < $1.key }.enumerated().compactMap {
+        return members.sorted { $0.key < $1.key }.enumerated().compactMap {
             number, pod in
             nodes.dropFirst(number % machineCount).first.map {
                 pod.standingIn(standIn, number: number, on: $0, view.configuration.planner.queue)
