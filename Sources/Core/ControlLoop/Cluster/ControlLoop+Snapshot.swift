@@ -55,7 +55,10 @@ extension ControlLoop {
         if self.hasPools {
             facts.avoidedNodes = self.oversizedNodes.review(self.kept.changedPods, lost: facts.lostReplicas, view)
             facts.pods.formUnion(facts.avoidedNodes.keys)
-            facts.boughtNodes = view.podsAwaiting(self.kept.changedNodes)
+            // A pod that goes first must not pass a workload that has reserved nodes.
+            if facts.nominations.isEmpty {
+                facts.boughtNodes = view.podsAwaiting(self.kept.changedNodes.subtracting(facts.closedNodes))
+            }
             facts.pods.formUnion(facts.boughtNodes.keys)
         }
         self.holds.review(view)

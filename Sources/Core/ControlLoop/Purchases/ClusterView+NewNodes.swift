@@ -7,18 +7,23 @@ extension ClusterView {
     /// would be bought.
     func podsAwaiting(_ nodes: Set<NodeName>) -> [PodKey: NodeName] {
         var places: [PodKey: NodeName] = [:]
-        for node in nodes.sorted().compactMap({ self.nodes[$0] }) where !node.isClosed {
-            guard let launch = self.claim(of: node).flatMap({ self.launches[$0.token] }),
-                self.workPods(on: node.name).isEmpty
-            else { continue }
-            let free: FreeCapacity = FreeCapacity(on: node, beside: [])
-            for keys in launch.plannedPods {
-                let waiting: [ObservedPod] = keys.compactMap { places[$0] == nil ? self.pods[$0] : nil }.filter { pod in
-                    self.place(of: pod) == nil && pod.state.group == nil && free.fits(pod.state)
-                        && pod.state.constraints.untoleratedTaint(of: node) == nil
+        let empty: [NodeState] = nodes.sorted().compactMap { self.nodes[$0] }.filter {
+            !$0.isClosed && self.workPods(on: $0.name).isEmpty
+        }
+        for case (let token?, let nodes) in Dictionary(grouping: empty, by: { self.claim(of: $0)?.token }) {
+            let lots: [[PodState]] = (self.launches[token]?.plannedPods ?? []).map { keys in
+                keys.compactMap { self.pods[$0] }.filter { self.place(of: $0) == nil && $0.state.group == nil }.map(
+                    \.state)
+            }
+            for (node, lot) in zip(nodes, lots.sorted { $0.count > $1.count }) {
+                let free: FreeCapacity = FreeCapacity(on: node, beside: self.pods(on: node.name))
+                for pod in lot
+                where free.fits(pod) && pod.constraints.selects(node)
+                    && pod.constraints.untoleratedTaint(of: node) == nil
+                {
+                    // A pod may be in two launches.
+                    places[pod.key] = min(node.name, places[pod.key] ?? node.name)
                 }
-                for pod in waiting { places[pod.state.key] = node.name }
-                if !waiting.isEmpty { break }
             }
         }
         return places
