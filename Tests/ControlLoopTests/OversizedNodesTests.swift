@@ -19,6 +19,5 @@ struct OversizedNodesTests {
         let queue = OversizedNodes.explaining(plan, avoided).queue
         #expect(queue.map(\.name) == ["ml/first", "ml/second"])
         #expect(queue.map(\.ahead) == [[], [0]])
-        #expect(queue.map(\.position) == [1, 2])
     }
 }

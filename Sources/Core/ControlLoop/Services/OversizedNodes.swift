@@ -60,9 +60,7 @@ struct OversizedNodes: Sendable {
         let newIndexes: [Int: Int] = Dictionary(uniqueKeysWithValues: zip(kept, 0...))
         plan.queue = kept.map { index in
             var entry: QueueEntry = plan.queue[index]
-            let ahead: [Int] = entry.ahead.compactMap { newIndexes[$0] }
-            entry.position? -= entry.ahead.count - ahead.count
-            entry.ahead = ahead
+            entry.ahead = entry.ahead.compactMap { newIndexes[$0] }
             return entry
         }
         for (index, pending) in plan.pending.enumerated() where pending.reason.isForLackOfNodes {
