@@ -193,14 +193,15 @@ struct ServiceTurnTests {
         #expect(Self.evicted(in: &world, after: 3) == ["b"])
     }
 
-    @Test("replicas leave an expiring node in turns, once its replacement is ready")
-    func expiry() {
+    @Test("replicas leave an expiring node in turns, once its replacement is ready", arguments: [false, true])
+    func expiry(lacksLabel: Bool) {
         var claim = LaunchClaim(
             token: "old", pool: "gpus", offering: CapacityWorld.spot, count: 1, sinceMillis: 999_990_000,
             phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
         claim.endMillis = 1_003_600_000
         var pool = CapacityWorld.pool()
         pool.launchesFailLate = true
+        for index in pool.offerings.indices where lacksLabel { pool.offerings[index].template.labels["never"] = "set" }
         var world = CapacityWorld(
             nodes: [CapacityWorld.node("m1")], pods: ["a", "b"].map { Self.replica($0, on: "m1") }, pool: pool,
             claims: [claim], machines: [.init(id: MachineID("m1"), offering: claim.offering, token: "old")])

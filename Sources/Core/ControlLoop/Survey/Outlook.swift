@@ -40,8 +40,11 @@ struct Outlook {
     /// The planned places on nodes that have joined, and take pods.
     func placesOnReadyNodes(_ view: ClusterView) -> [PodKey: Assignment] {
         let closed = view.closedNodes()
-        let ready = self.plan.assignments.filter {
-            view.nodes[$0.node] != nil && self.future.starting[$0.node] == nil && !closed.contains($0.node)
+        let ready = self.plan.assignments.filter { place in
+            guard let node = view.nodes[place.node], !closed.contains(node.name) else { return false }
+            guard let starting = self.future.starting[node.name] else { return true }
+            guard starting.token == nil, let index = self.future.snapshot.podIndex(of: place.pod) else { return false }
+            return node.alreadyRuns(self.future.snapshot.pods[index], expectedAs: starting.state)
         }
         return Dictionary(ready.map { ($0.pod, $0) }) { $1 }
     }
@@ -59,5 +62,17 @@ struct Outlook {
             for pod in purchase.pods { decision.newNodes[pod] = purchase.offering }
         }
         return decision
+    }
+}
+
+extension NodeState {
+    /// Whether the node lacks nothing that the pod needs. An expected label may never come, for example without GPU feature discovery.
+    fileprivate func alreadyRuns(_ pod: PodState, expectedAs expected: NodeState) -> Bool {
+        let rules: SchedulingConstraints = pod.constraints
+        return !self.isClosed && rules.selects(self) && rules.untoleratedTaint(of: self) == nil
+            && rules.volumes.allow(self) && !self.volumeLimits.values.contains(0)
+            && FreeCapacity(on: self, beside: []).fits(pod) && self.devicePools == expected.devicePools
+            && self.claimableDevices == expected.claimableDevices
+            && (pod.group == nil || self.topologyPath == expected.topologyPath)
     }
 }
