@@ -122,4 +122,20 @@ struct ProviderSettingTests {
         let box = try #require(offerings.last?.template.pool(for: .nvidiaGPU))
         #expect((box.deviceCount, box.memoryMiBPerDevice) == (4, 23_034))
     }
+
+    @Test(
+        "a pool that follows a NodePool has a grace period only if it states one",
+        arguments: [
+            ("", "10m"), ("checksNodePoolLimits: true", "Never"),
+            ("checksNodePoolLimits: true, terminationGracePeriod: 1h", "1h"),
+        ])
+    func gracePeriod(fields: String, expected: String) {
+        let setting = self.read("{nodeClaims: {nodeClass: {group: g, kind: K, name: a}, nodePool: p, \(fields)}}")
+            .setting
+        guard case .nodeClaims(let claims)? = setting else {
+            Issue.record("not read")
+            return
+        }
+        #expect(claims.terminationGracePeriod == expected)
+    }
 }
