@@ -201,9 +201,11 @@ struct ServiceTurnTests {
         claim.endMillis = 1_003_600_000
         var pool = CapacityWorld.pool()
         pool.launchesFailLate = true
-        for index in pool.offerings.indices where lacksLabel { pool.offerings[index].template.labels["never"] = "set" }
+        for index in pool.offerings.indices where lacksLabel { pool.offerings[index].template.labels["agent"] = "set" }
+        var old = CapacityWorld.node("m1")
+        old.labels["agent"] = "set"
         var world = CapacityWorld(
-            nodes: [CapacityWorld.node("m1")], pods: ["a", "b"].map { Self.replica($0, on: "m1") }, pool: pool,
+            nodes: [old], pods: ["a", "b"].map { Self.replica($0, on: "m1") }, pool: pool,
             claims: [claim], machines: [.init(id: MachineID("m1"), offering: claim.offering, token: "old")])
         world.pass(3_000_000)
         world.write()
