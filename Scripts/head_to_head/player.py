@@ -31,7 +31,7 @@ class Player:
             self.loop.later(at, self.perform, step)
         self.tick(time.time())
         self.loop.run(max(at for at, _ in steps))
-        self.loop.run(120, until=self.ledger.is_settled)
+        self.loop.run(240, until=self.ledger.is_settled)
         figures = self.ledger.figures(time.time())
         # Berth's history is complete when the last node is gone.
         self.loop.run(15, until=lambda: not self.kubelets.nodes)
