@@ -57,8 +57,9 @@ extension ClaimLedger {
         return devices
     }
 
-    /// Whether a shared claim's devices are reserved for another pod, because its current pods are leaving.
+    /// Whether a shared claim's pods are leaving, and a reservation has taken its devices or has given it others.
     func isPromisedToOthers(_ claim: String) -> Bool {
+        if self.hasContradictions, self.sharedClaims.keys.contains(where: { $0.hasPrefix(claim + " ") }) { return true }
         guard let claim = self.sharedClaims[claim] else { return false }
         let devices = self.layout(of: claim.node).inventory.devices
         return zip(claim.slots, claim.devices).contains { slot, device in
