@@ -38,7 +38,11 @@ extension Auditor {
     }
 
     /// Reports a repair that begins although the node has no fault, or although its agent is probably broken.
-    mutating func checkRepairs(_ actions: [PoolAction], of replica: SimulatedReplica, atMillis now: Int64) {
+    ///
+    /// - Parameter refusals: All that the kubelets have made.
+    mutating func checkRepairs(
+        _ actions: [PoolAction], of replica: SimulatedReplica, after refusals: [KubeletRefusal], atMillis now: Int64
+    ) {
         if replica.isBuying(actions),
             replica.loop.published?.purchases?.purchases.contains(where: \.isForSpares) == true
         {
@@ -49,6 +53,12 @@ extension Auditor {
                 continue
             }
             self.healthCounts.repairs += 1
+            // A device plugin that fails again and again is a fault, whatever the agent says.
+            if replica.loop.fault(behind: .interrupted(name))?.hasPrefix("refused pods") == true,
+                refusals.count(where: { $0.node == name && $0.cause == .allocation }) > 1
+            {
+                continue
+            }
             guard let signal = replica.view.nodes[name]?.healthFacts.reports.first?.signal else {
                 return self.report("a repair of \(name) begins without a fault at \(now)")
             }

@@ -111,7 +111,8 @@ extension ChaosWorld {
             for case .record(let claim) in poolActions.map(\.kind) where claim.version == 0 {
                 self.auditor.checkSaving(of: claim, self)
             }
-            self.auditor.checkRepairs(poolActions, of: self.replicas[index], atMillis: self.now)
+            self.auditor.checkRepairs(
+                poolActions, of: self.replicas[index], after: self.kubelets.refusals, atMillis: self.now)
             self.auditor.checkRefusals(
                 poolActions, from: "\(index).\(self.replicas[index].generation)", atMillis: time, self)
             self.replicas[index].purchases.note(poolActions)
