@@ -77,6 +77,21 @@ struct ClaimTests {
         state.checkEquals(SolverState(state.snapshot))
     }
 
+    @Test("no pod joins a shared claim on devices that it will get only after its present pod has left")
+    func reservedClaim() throws {
+        var pods = [
+            PodState.claiming("leaving", 1, on: "a", holding: [0]), .claiming("reserved", 1), .claiming("third", 1),
+        ]
+        for index in pods.indices { pods[index].constraints.deviceClaims[0].sharedName = "ml/c" }
+        var state = SolverState(ClusterSnapshot(nodes: ["a", "b"].map { .claimable($0, .gpus(2)) }, pods: pods))
+        let present = try #require(state.candidate(of: 0))
+        state.release(0)
+        let future = state.fit(1, on: 1)
+        state.assume(1, try #require(future))
+        state.assume(0, present)
+        #expect(state.fit(2, on: 1) == nil)
+    }
+
     /// The devices that a pod gets while the devices in `held` are in use.
     private static func devices(_ count: Int, of inventory: DeviceInventory, besides held: [Int]) -> [Int] {
         let holder = PodState.claiming("holder", held.count, on: "a", holding: held)
