@@ -54,7 +54,9 @@ extension ChaosWorld {
         self.store.put(claim)
         self.auditor.checkDevices(of: claim, self.store, atMillis: self.now)
         // The replica knows its own write before the watch shows it.
-        if self.replicas[index].isAlive { self.take(.deviceClaim(claim), by: index) }
+        if self.replicas[index].isAlive, let stored = self.store.deviceClaims[name] {
+            self.take(.deviceClaim(stored), by: index)
+        }
         guard !self.isHealing, self.generator.once(in: 10) else { return nil }
         self.count("binding that ends after the allocation")
         return .unknown

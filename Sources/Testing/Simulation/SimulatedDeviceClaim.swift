@@ -19,6 +19,8 @@ struct SimulatedDeviceClaim: Hashable {
     var devices: [String] = []
     /// UIDs of pods.
     var reservedFor: Set<String> = []
+    /// Counts the writes.
+    var version: Int = 0
 }
 
 extension ObservedPod {

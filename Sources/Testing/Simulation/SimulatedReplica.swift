@@ -181,7 +181,11 @@ struct SimulatedReplica {
             case .claim(let claim): self.claims[claim.token] = claim
             case .claimGone(let token): self.claims[token] = nil
             case .pools(let pools): self.pools = pools
-            case .deviceClaim(let claim): self.deviceClaims[claim.name] = claim
+            case .deviceClaim(let claim):
+                // As in the controller's cache, a late watch does not undo the process's own write.
+                if claim.version >= self.deviceClaims[claim.name]?.version ?? 0 {
+                    self.deviceClaims[claim.name] = claim
+                }
             case .deviceClaimGone(let name): self.deviceClaims[name] = nil
             }
         }

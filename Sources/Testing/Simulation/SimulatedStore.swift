@@ -185,6 +185,8 @@ struct SimulatedStore {
 
     mutating func put(_ claim: SimulatedDeviceClaim) {
         guard self.deviceClaims[claim.name] != claim else { return }
+        var claim: SimulatedDeviceClaim = claim
+        claim.version = (self.deviceClaims[claim.name]?.version ?? 0) + 1
         self.deviceClaims[claim.name] = claim
         self.changes.append(.deviceClaim(claim))
     }
