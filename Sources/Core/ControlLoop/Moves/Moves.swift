@@ -82,6 +82,18 @@ struct Moves: Sendable {
             destinations.allSatisfy({ view.nodes[$0]?.isClosed == false && view.interrupted.notices[$0] == nil }),
             !destinations.contains(where: view.scaleDowns.isReplaced)
         else { return false }
+        // Another scheduler may have put a pod there meanwhile.
+        let moved: Set<PodKey> = Set(pods.map(\.key))
+        for case (let name?, let coming) in Dictionary(
+            grouping: pods, by: { holds.destination(of: $0, in: view.gangs.gang(of: $0)) })
+        {
+            guard let node = view.nodes[name] else { return false }
+            let staying: [ObservedPod] = view.pods(on: name).filter {
+                !view.isLeaving($0) && !moved.contains($0.state.key)
+            }
+            let free: FreeCapacity = FreeCapacity(on: node, beside: staying + coming.compactMap { view.pods[$0.key] })
+            guard coming.allSatisfy(free.covers) else { return false }
+        }
         if case .moved(let gang) = reason { return self.forGangs.isMoving(for: gang, view.now) }
         guard let node = reason.vacatedNode else { return !view.launches.market.reclaiming.isEmpty }
         return view.scaleDowns[node]?.movesPods == true || view.interrupted.notices[node] != nil
