@@ -19,6 +19,11 @@ struct RefusalRecord {
 
     mutating func noteAsked(_ action: PoolAction, by process: String) {
         if case .launch(let claim) = action.kind { self.asked[process, default: [:]][action.id] = claim }
+        if case .record(let claim) = action.kind, claim.version == 0, claim.phase == .launching,
+            !self.tokens.contains(claim.token)
+        {
+            self.asked[process, default: [:]][action.id] = claim
+        }
     }
 
     mutating func noteAnswer(_ id: ActionID, _ result: PoolResult, by process: String, atMillis time: Int64) {
@@ -30,7 +35,9 @@ struct RefusalRecord {
         switch result {
         case .launched(let machines) where machines.count >= claim.count: self.refused[process]?[claim.offering] = nil
         case .refused(.noCapacity) where isForGang: break
-        case .launched, .refused:
+        // A launch whose first record is rejected begins a back-off too.
+        case .launched, .refused,
+            .rejected where claim.version == 0:
             var entry = self.refused[process]?[claim.offering] ?? Refused()
             entry.divisibleCount = claim.minCount < claim.count ? claim.count : 0
             defer { self.refused[process, default: [:]][claim.offering] = entry }
