@@ -82,21 +82,28 @@ struct Moves: Sendable {
             destinations.allSatisfy({ view.nodes[$0]?.isClosed == false && view.interrupted.notices[$0] == nil }),
             !destinations.contains(where: view.scaleDowns.isReplaced)
         else { return false }
-        // Another scheduler may have put a pod there meanwhile.
-        let moved: Set<PodKey> = Set(pods.map(\.key))
-        for case (let name?, let coming) in Dictionary(
-            grouping: pods, by: { holds.destination(of: $0, in: view.gangs.gang(of: $0)) })
-        {
-            guard let node = view.nodes[name] else { return false }
-            let staying: [ObservedPod] = view.pods(on: name).filter {
-                !view.isLeaving($0) && !moved.contains($0.state.key)
-            }
-            let free: FreeCapacity = FreeCapacity(on: node, beside: staying + coming.compactMap { view.pods[$0.key] })
-            guard coming.allSatisfy(free.covers) else { return false }
-        }
+        guard Self.haveRoom(pods, holds, view) else { return false }
         if case .moved(let gang) = reason { return self.forGangs.isMoving(for: gang, view.now) }
         guard let node = reason.vacatedNode else { return !view.launches.market.reclaiming.isEmpty }
         return view.scaleDowns[node]?.movesPods == true || view.interrupted.notices[node] != nil
+    }
+
+    /// Whether the kept nodes still have the amounts that the successors request. Another scheduler may have put a pod there.
+    private static func haveRoom(_ pods: [PodState], _ holds: Holds, _ view: ClusterView) -> Bool {
+        let moved: Set<PodKey> = Set(pods.map(\.key))
+        return Dictionary(grouping: pods) { holds.destination(of: $0, in: view.gangs.gang(of: $0)) }.allSatisfy {
+            name, coming in
+            guard let node = name.flatMap({ view.nodes[$0] }) else { return name == nil }
+            func isBorrower(_ pod: PodState) -> Bool {
+                view.configuration.planner.preempts && pod.isEvictable
+                    && coming.allSatisfy { $0.mayPreempt && $0.priority > pod.priority }
+            }
+            let staying: [ObservedPod] = view.pods(on: node.name).filter {
+                view.takesCapacity($0) && !view.isLeaving($0) && !moved.contains($0.state.key) && !isBorrower($0.state)
+            }
+            return coming.allSatisfy(
+                FreeCapacity(on: node, beside: staying + coming.compactMap { view.pods[$0.key] }).covers)
+        }
     }
 
     /// Call it when a pod is evicted for a move.
