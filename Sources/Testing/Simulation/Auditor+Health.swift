@@ -55,7 +55,7 @@ extension Auditor {
             self.healthCounts.repairs += 1
             // A device plugin that fails again and again is a fault, whatever the agent says.
             if replica.loop.fault(behind: .interrupted(name))?.hasPrefix("refused pods") == true,
-                refusals.count(where: { $0.node == name && $0.cause == .allocation }) > 1
+                refusals.count(where: { $0.node == name && $0.cause == .allocation }) >= 3
             {
                 continue
             }
