@@ -1,3 +1,4 @@
+import SchedulingCycle
 import SchedulingModel
 
 /// The one owner of voluntary moves. A method only searches among the `MoveCandidates`, and prices the gain.
