@@ -61,9 +61,7 @@ package struct CleanupRun: Sendable {
         lines += Remains.pods(pods) + Remains.protectedNodes(nodes, busy: busy) + Remains.machines(claims, nodes: nodes)
         let bindings = await Self.policyBindings(client)
         lines += Remains.policies(bindings)
-        if await self.hasWebhookReplicas(client) {
-            lines += Remains.webhook(in: self.namespace)
-        }
+        if await self.hasWebhookReplicas(client) { lines += Remains.webhook(in: self.namespace) }
         let errors = results.compactMap { result in result.error.map { "error: \(result.step.title): \($0)" } }
         let warnings = leases.map(\.key.namespace).filter { $0 != self.namespace }.map {
             "warning: Berth has run in the namespace \($0); --namespace \($0) lists the machines that it bought there"

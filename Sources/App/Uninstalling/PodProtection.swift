@@ -32,7 +32,7 @@ extension ManifestObject {
         return self.value["status"]?["nodeName"]?.string
     }
 
-    /// A pod without GPUs may be the launcher of a job. Only a Deployment's is sure to lose nothing.
+    /// A pod without GPUs may be the launcher of a job. Only a ReplicaSet's pod is sure to lose nothing.
     fileprivate var needsProtection: Bool { !self.isOwned(by: "ReplicaSet") || self.nodeOfGPUWork != nil }
 
     fileprivate var isReplica: Bool { self.isOwned(by: "ReplicaSet") || self.isOwned(by: "StatefulSet") }

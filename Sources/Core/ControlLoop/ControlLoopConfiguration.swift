@@ -137,7 +137,7 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
         configuration.worksInBackground = true
         configuration.storesHolds = true
         configuration.triesEvictions = true
-        // Karpenter waits for a second. It then sees Berth's NodeClaims, and counts them against its limits.
+        // Karpenter waits for a second, so Berth's NodeClaims often come first. Both may still buy.
         configuration.purchaseQuietMillis = 400
         return configuration
     }

@@ -377,8 +377,7 @@ struct Holds: Sendable {
         let members: [PodState] = displaced.count > waiting.count ? displaced : waiting.map(\.state)
         let machineCount = max(nodes.count, claims.reduce(0) { $0 + $1.count })
         let standIn = StandIn(for: .gang(gang), because: .newNodes)
-        return members.sorted { $0.key < $1.key }.enumerated().compactMap {
-            number, pod in
+        return members.sorted { $0.key < $1.key }.enumerated().compactMap { number, pod in
             nodes.dropFirst(number % machineCount).first.map {
                 pod.standingIn(standIn, number: number, on: $0, view.configuration.planner.queue)
             }
