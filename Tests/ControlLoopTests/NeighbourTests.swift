@@ -101,6 +101,18 @@ struct NeighbourTests {
         #expect(world.written["t-1"]?.needsEFA == (interfaces > 0))
     }
 
+    @Test("Karpenter is told to wait for GPUs only if the nodes will have them", arguments: [0, 8])
+    func awaitsGPUs(count: Int) {
+        let pool = Self.pool {
+            ($0.launchesFailLate, $0.minNodes) = (true, 1)
+            if count == 0 { $0.offerings[0].template.devicePools = [] }
+            $0.offerings[0].template.allocatable[.nvidiaGPU] = Int64(count)
+        }
+        var world = CapacityWorld(pods: [], pool: pool)
+        world.write()
+        #expect(world.written["t-1"]?.awaitsGPUs == (count > 0))
+    }
+
     @Test("each launch has the value of an open label that its pods select, and is not repeated")
     func openLabel() {
         let pods = ["a", "b"].map { team in Self.pod(team, gpus: 1) { $0.constraints.nodeSelector = ["team": team] } }

@@ -56,6 +56,8 @@ public struct LaunchRequest: Hashable, Sendable {
     public var clientToken: String
     /// Whether the machines must have EFA interfaces. Karpenter attaches them only on request.
     public var needsEFA = false
+    /// Whether Karpenter is to wait until NVIDIA's device plugin has registered the GPUs.
+    package var awaitsGPUs: Bool = false
     /// Labels that the nodes must have besides those of the pool. Only NodeClaims can set them.
     package var labels: [String: String] = [:]
 

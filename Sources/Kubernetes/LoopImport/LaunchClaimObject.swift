@@ -27,6 +27,7 @@ package enum LaunchClaimObject {
         if !claim.template.isEmpty { data["template"] = .string(claim.template) }
         if !claim.taints.isEmpty { data["taints"] = .string(claim.taints.map(Self.text).joined(separator: ",")) }
         if claim.needsEFA { data["efa"] = "true" }
+        if claim.awaitsGPUs { data["awaitsGPUs"] = "true" }
         if !claim.labels.isEmpty {
             data["labels"] = .string(claim.labels.map { "\($0)=\($1)" }.sorted().joined(separator: ","))
         }
@@ -67,6 +68,7 @@ package enum LaunchClaimObject {
         claim.replaces = text("replaces").map { NodeName($0) }
         claim.restsUntilMillis = text("restsUntil").flatMap { Int64($0) } ?? 0
         claim.needsEFA = text("efa") == "true"
+        claim.awaitsGPUs = text("awaitsGPUs") == "true"
         for label in (text("labels") ?? "").split(separator: ",") {
             let key = label.prefix { $0 != "=" }
             claim.labels[String(key)] = String(label.dropFirst(key.count + 1))

@@ -100,6 +100,22 @@ struct NodeClaimProviderTests {
         #expect(spec?["terminationGracePeriod"] == nil)
     }
 
+    @Test(
+        "a claim requests a GPU if the node will have one, and Karpenter knows that",
+        arguments: [
+            ("p5.48xlarge", true, true), ("p5.48xlarge", false, false), ("g6f.large", true, false),
+            ("unknown.large", true, false),
+        ])
+    func gpuRequest(type: String, awaitsGPUs: Bool, isRequested: Bool) async throws {
+        let world = try await self.world()
+        var request = self.request(1)
+        request.offering = OfferingKey(instanceType: type, zone: "us-east-1a", capacityType: .spot)
+        request.awaitsGPUs = awaitsGPUs
+        await #expect(throws: NodePoolError(.inProgress)) { try await world.provider(of: self.pool()).grow(request) }
+        let claim = JSONTree(try #require(try await world.client.list(RecordedWorld.claims).objects.first).value)
+        #expect((claim[path: ["spec", "resources", "requests", "nvidia.com/gpu"]] == "1") == isRequested)
+    }
+
     @Test("a claim has the launch's value for a label that the NodePool leaves open")
     func openLabel() async throws {
         let world = try await self.world()

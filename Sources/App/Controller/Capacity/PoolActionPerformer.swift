@@ -78,7 +78,7 @@ struct PoolActionPerformer: Sendable {
             var request = LaunchRequest(
                 pool: claim.pool, offering: claim.offering, count: claim.count, minCount: claim.minCount,
                 clientToken: claim.token)
-            (request.needsEFA, request.labels) = (claim.needsEFA, claim.labels)
+            (request.needsEFA, request.awaitsGPUs, request.labels) = (claim.needsEFA, claim.awaitsGPUs, claim.labels)
             return .launched(try await provider.grow(request).map(\.id).sorted())
         case .delete(let pool, let machines):
             try await provider.delete(machines, of: pool)

@@ -126,13 +126,29 @@ extension ProviderSetting.NodeClaims {
         if self.terminationGracePeriod != "Never" {
             spec["terminationGracePeriod"] = .string(self.terminationGracePeriod)
         }
-        // Any amount makes Karpenter attach all interfaces that the machine type can have.
-        if request.needsEFA || pool.allocatable[.efa] > 0 {
-            spec["resources"] = ["requests": .object([.init(ResourceName.efa.rawValue, "1")])]
+        if case let resources = Self.requestedResources(request, pool), !resources.isEmpty {
+            spec["resources"] = ["requests": .object(resources.map { .init($0.rawValue, "1") })]
         }
         if !pool.taints.isEmpty { spec["taints"] = .array(pool.taints.map(Self.json)) }
         if !self.startupTaints.isEmpty { spec["startupTaints"] = .array(self.startupTaints.map(Self.json)) }
         return ["apiVersion": "karpenter.sh/v1", "kind": "NodeClaim", "metadata": metadata, "spec": spec]
+    }
+
+    /// The resources that the claim requests. The amount does not matter.
+    private static func requestedResources(_ request: LaunchRequest, _ pool: PoolSettings) -> [ResourceName] {
+        var resources: [ResourceName] = []
+        // Otherwise Karpenter takes a starting node for one without GPUs, and buys again, even beyond its limits.
+        if request.awaitsGPUs, Self.karpenterCountsGPUs(of: request.offering.instanceType, pool) {
+            resources.append(.nvidiaGPU)
+        }
+        // Karpenter then attaches all interfaces that the machine type can have.
+        if request.needsEFA || pool.allocatable[.efa] > 0 { resources.append(.efa) }
+        return resources
+    }
+
+    /// Karpenter refuses a request for GPUs that it does not count. EC2 counts a fraction of a GPU, as in g6f, as none.
+    private static func karpenterCountsGPUs(of type: String, _ pool: PoolSettings) -> Bool {
+        pool.catalog[type]?.deviceResource == .nvidiaGPU && type.prefix { $0 != "." }.last != "f"
     }
 
     private static func annotations(from source: JSONValue?) -> JSONTree {

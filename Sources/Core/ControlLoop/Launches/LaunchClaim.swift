@@ -79,6 +79,8 @@ public struct LaunchClaim: Hashable, Sendable {
     public var taints: [Taint] = []
     /// Whether the machines must have EFA interfaces, which some providers attach only on request.
     package var needsEFA = false
+    /// Whether Karpenter is to wait until NVIDIA's device plugin has registered the GPUs.
+    package var awaitsGPUs: Bool = false
     /// The values that the nodes get for the pool's `openLabels`.
     package var labels: [String: String] = [:]
     /// The price of one machine at the launch, in millionths of a dollar per hour; 0 if unknown.

@@ -80,6 +80,9 @@ struct NodeLaunches: Sendable {
         claim.replaces = node
         claim.labels = view.templates.pool(named: pool)?.chosenLabels(in: labels) ?? [:]
         claim.needsEFA = needsEFA && view.templates.pool(named: pool)?.attachesEFAOnRequest ?? false
+        claim.awaitsGPUs =
+            view.templates.pool(named: pool)?.launchesFailLate == true
+            && view.templates.expectsDevicePlugin(offering, in: pool)
         claim.pricePerHourMicroUSD = view.templates.price(of: offering, in: pool) ?? 0
         // The machines of an order get their end when they arrive.
         if !view.takesOrders(pool) { claim.endMillis = self.end(of: claim, view) }

@@ -27,6 +27,12 @@ extension PoolTemplates {
         }
     }
 
+    /// Whether the offering's nodes will have `nvidia.com/gpu`. With DRA, MIG or renamed time-slices they may not.
+    func expectsDevicePlugin(_ key: OfferingKey, in pool: String) -> Bool {
+        guard let template = self.offering(key, in: pool)?.template else { return false }
+        return template.allocatable[.nvidiaGPU] > 0 && template.claimableDevices?.cardCount ?? 0 == 0
+    }
+
     /// What a ready node lacks to be usable; nil if it is not ready, or has neither a start-up taint nor missing
     /// devices.
     func shortfall(of node: NodeState, _ claim: LaunchClaim) -> OfferingShortfall? {
