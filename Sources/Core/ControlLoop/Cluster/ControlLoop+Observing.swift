@@ -138,6 +138,7 @@ extension ControlLoop {
 
     private mutating func noteStop(of pod: ObservedPod) {
         if self.turns.nextLook != nil { self.evictions.noteStop(of: pod, self.view) }
+        if pod.replica != nil { self.holds.noteStop(ofReplica: pod.state, mayBeScaledIn: self.view.mayBeScaledIn(pod)) }
         self.evictions.podLeft(pod.state.key)
         if pod.state.node != nil, let gang = self.gangs.gang(of: pod.state) { self.holds.noteStop(in: gang) }
         self.extenderBookings.noteStop(of: pod.state, self.gangs)

@@ -263,9 +263,7 @@ struct Evictions: Sendable {
 
     /// Call it before `podLeft`.
     mutating func noteStop(of pod: ObservedPod, _ view: ClusterView) {
-        guard let service = pod.replica?.service, self.turns.replicaCount(of: service) > 0, !pod.wasEvicted,
-            view.decisions.evictions[pod.state.key] == nil || self.turns.pods.contains(pod.state.key),
-            pod.state.node.map({ view.nodes[$0]?.isDown == false }) ?? true
+        guard let service = pod.replica?.service, self.turns.replicaCount(of: service) > 0, view.mayBeScaledIn(pod)
         else { return }
         self.turns.noteDeletion(in: service)
     }

@@ -12,7 +12,14 @@ struct Holds: Sendable {
     private struct Successor {
         let pod: PodState
         let node: NodeName
-        let end: Instant
+        var end: Instant
+        /// Whether the pod has stopped before its eviction, so that there may be no successor.
+        var isInDoubt: Bool = false
+        /// Known only for replicas.
+        var hasStopped: Bool = false
+
+        /// A StatefulSet creates a successor only when the pod is gone.
+        func comesSoonOrNever(_ view: ClusterView) -> Bool { self.isInDoubt && view.pods[self.pod.key] == nil }
     }
 
     /// How far the move of a gang is.
@@ -39,7 +46,7 @@ struct Holds: Sendable {
 
     /// How long a controller may take to replace a pod, after a Job's back-off.
     private static let successorMillis: Int64 = 120_000
-    /// How long a moved gang that has gone by itself may take to return, if no owner is known to replace it.
+    /// How long moved work that has gone by itself may take to return, if no owner is known to replace it.
     private static let returnMillis: Int64 = 30_000
     /// Kueue's longest pause before it admits a workload again, by default, and some time for the pods.
     private static let requeueMillis: Int64 = 3_900_000
@@ -98,6 +105,13 @@ struct Holds: Sendable {
     }
 
     mutating func noteStop(in gang: PodGroupKey) { if self.awaitsMove(of: gang) { self.moveStages[gang] = .exits } }
+
+    mutating func noteStop(ofReplica pod: PodState, mayBeScaledIn: Bool) {
+        let standIn: StandIn = Self.moved(pod, nil)
+        guard let index = self.successors[standIn]?.firstIndex(where: { $0.pod.key == pod.key }) else { return }
+        self.successors[standIn]?[index].hasStopped = true
+        self.successors[standIn]?[index].isInDoubt = mayBeScaledIn
+    }
 
     /// Whether places are kept for the gang, and none of its members has stopped since.
     func awaitsMove(of gang: PodGroupKey) -> Bool { self.moveStages[gang] == .runs }
@@ -170,7 +184,11 @@ struct Holds: Sendable {
     mutating func notePlacement(of pod: PodState, in gang: PodGroupKey?, on node: NodeName) {
         guard !self.successors.isEmpty, case let standIn = Self.moved(pod, gang), var moved = self.successors[standIn]
         else { return }
-        moved.remove(at: moved.firstIndex { $0.node == node } ?? 0)
+        let taken: Successor = moved.remove(at: moved.firstIndex { $0.node == node } ?? 0)
+        // A deleted replica's successor may have taken the place of one that has yet to move.
+        if !taken.hasStopped, let index = moved.firstIndex(where: \.isInDoubt) {
+            (moved[index].isInDoubt, moved[index].end) = (false, taken.end)
+        }
         self.successors[standIn] = moved.isEmpty ? nil : moved
     }
 
@@ -263,17 +281,12 @@ struct Holds: Sendable {
         }
         for standIn in Set(late.map { Self.moved($0, view.gangs.gang(of: $0)) }) {
             // Renewed in large steps, because each change is stored.
-            self.successors[standIn] = self.successors[standIn]?.map {
-                $0.end > view.now + Self.successorMillis
-                    ? $0 : Successor(pod: $0.pod, node: $0.node, end: view.now + 2 * Self.successorMillis)
+            for (index, successor) in self.successors[standIn, default: []].enumerated()
+            where successor.end <= view.now + Self.successorMillis && !successor.comesSoonOrNever(view) {
+                self.successors[standIn]?[index].end = view.now + 2 * Self.successorMillis
             }
         }
-        for case (let gang, .exits) in self.moveStages where view.groups[gang] == nil {
-            let standIn: StandIn = StandIn(for: .gang(gang), because: .moved)
-            self.successors[standIn] = self.successors[standIn]?.map {
-                Successor(pod: $0.pod, node: $0.node, end: min($0.end, view.now + Self.returnMillis))
-            }
-        }
+        self.shortenDoubtfulHolds(view)
         for (standIn, successors) in self.successors {
             let gang = standIn.workload.gang
             let left = self.isNeeded(standIn, for: successors, view) ? successors.filter { $0.end > view.now } : []
@@ -307,6 +320,18 @@ struct Holds: Sendable {
                 view.launches[token]?.claim.group.map { !self.displacedMembers(of: $0, view).isEmpty } ?? false
             let millis: Int64 = awaitsSuccessors ? Self.displacedMillis : Self.launchMillis
             self.launchEnds[token] = end > view.now ? min(end, view.now + millis) : nil
+        }
+    }
+
+    /// Work that has gone before its eviction returns soon or never.
+    private mutating func shortenDoubtfulHolds(_ view: ClusterView) {
+        for (standIn, successors) in self.successors where standIn.cause == .moved {
+            let hasExited: Bool =
+                standIn.workload.gang.map { self.moveStages[$0] == .exits && view.groups[$0] == nil } ?? false
+            for (index, successor) in successors.enumerated()
+            where hasExited || successor.comesSoonOrNever(view) {
+                self.successors[standIn]?[index].end = min(successor.end, view.now + Self.returnMillis)
+            }
         }
     }
 

@@ -19,6 +19,12 @@ struct ImpliedBudget {
 }
 
 extension ClusterView {
+    /// Whether a stopping replica leaves a working node, and has not been evicted.
+    func mayBeScaledIn(_ pod: ObservedPod) -> Bool {
+        !pod.wasEvicted && (self.decisions.evictions[pod.state.key] == nil || self.turns.pods.contains(pod.state.key))
+            && pod.state.node.map { self.nodes[$0]?.isDown == false } ?? true
+    }
+
     /// The pods of one replica.
     typealias ReplicaPods = (replica: Replica, pods: [PodState])
 
