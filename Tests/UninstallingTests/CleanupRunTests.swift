@@ -147,7 +147,10 @@ struct CleanupRunTests {
         if obstacle == .doubt { self.transport.add(.answer(403), to: "GET", "/deployments/berth") }
         if obstacle == .pause { try await self.deployment("berth", replicas: 0) }
 
-        let output = try await self.run().standardOutput
+        let response = try await self.run()
+        let output = response.standardOutput
+        #expect(
+            response.standardError.contains("warning: cannot tell") == [.unreadableClaims, .doubt].contains(obstacle))
         let kept = try await self.read(.node("n1"), "metadata", "annotations", mark)
         #expect((kept == "true") == (obstacle != nil))
         #expect(output.contains("stay protected") == (obstacle != nil))

@@ -48,8 +48,13 @@ package struct CleanupRun: Sendable {
         ).objects.sorted { $0.key < $1.key }
 
         let kept: Set<String> = busy.intersection(nodes.filter(\.isProtectedByUs).map(\.key.name))
-        let protection: PodProtection = PodProtection(
-            for: kept, pods: pods, nodeClaims: kept.isEmpty ? [] : await self.nodeClaimsAfterUninstall(leases, client))
+        var (nodeClaims, warnings): ([ManifestObject], [String]) = ([], [])
+        do throws(KubernetesError) {
+            if !kept.isEmpty { nodeClaims = try await self.nodeClaimsAfterUninstall(leases, client) }
+        } catch {
+            warnings.append("warning: cannot tell whether Karpenter may take over the busy nodes: \(error)")
+        }
+        let protection: PodProtection = PodProtection(for: kept, pods: pods, nodeClaims: nodeClaims)
         var results = await self.perform(protection.pods.map(CleanupStep.init(protecting:)), busy, client)
         let exposed: [String] = zip(protection.pods, results).compactMap { $1.error == nil ? nil : $0.nodeOfWork }
         busy.subtract(protection.nodes.subtracting(exposed))
@@ -63,7 +68,7 @@ package struct CleanupRun: Sendable {
         lines += Remains.policies(bindings)
         if await self.hasWebhookReplicas(client) { lines += Remains.webhook(in: self.namespace) }
         let errors = results.compactMap { result in result.error.map { "error: \(result.step.title): \($0)" } }
-        let warnings = leases.map(\.key.namespace).filter { $0 != self.namespace }.map {
+        warnings += leases.map(\.key.namespace).filter { $0 != self.namespace }.map {
             "warning: Berth has run in the namespace \($0); --namespace \($0) lists the machines that it bought there"
         }
         return CommandResponse(
@@ -90,18 +95,23 @@ package struct CleanupRun: Sendable {
         return []
     }
 
-    /// Karpenter's NodeClaims. Empty if they cannot be read, or if Berth may only be paused and manage its nodes again.
+    /// Karpenter's NodeClaims. Empty if there is no Karpenter, or if Berth may only be paused and manage its nodes again.
     private func nodeClaimsAfterUninstall(
         _ leases: [ManifestObject], _ client: KubernetesClient
-    ) async -> [ManifestObject] {
+    ) async throws(KubernetesError) -> [ManifestObject] {
         guard leases.allSatisfy({ $0.key.namespace == self.namespace }) else { return [] }
         do throws(KubernetesError) {
             _ = try await client.get(self.deployment("berth"))
             return []
         } catch {
-            guard error.status?.code == 404 else { return [] }
+            guard error.status?.code == 404 else { throw error }
         }
-        return (try? await client.list(ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodeclaims")).objects) ?? []
+        do throws(KubernetesError) {
+            return try await client.list(ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodeclaims")).objects
+        } catch {
+            guard error.status?.code == 404 else { throw error }
+            return []
+        }
     }
 
     /// False also if the caller may not read that Deployment, like the Job of `helm uninstall`.
