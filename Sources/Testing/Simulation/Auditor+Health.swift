@@ -55,7 +55,7 @@ extension Auditor {
             self.healthCounts.repairs += 1
             // A device plugin that fails again and again is a fault, whatever the agent says.
             if replica.loop.fault(behind: .interrupted(name))?.hasPrefix("refused pods") == true,
-                refusals.count(where: { $0.node == name && $0.cause == .allocation }) >= 3
+                Self.showBrokenPlugin(refusals.filter { $0.node == name && $0.cause == .allocation })
             {
                 continue
             }
@@ -67,6 +67,14 @@ extension Auditor {
             }
             if count > 3 { self.report("a repair of \(name) begins while \(count) nodes report \(signal), at \(now)") }
         }
+    }
+
+    /// Whether a node's refusals are too many for a short outage, and are not explained by one large size.
+    private static func showBrokenPlugin(_ refusals: [KubeletRefusal]) -> Bool {
+        let times: [Int64] = refusals.map(\.atSeconds).sorted()
+        let sizes: Set<ResourceAmounts> = Set(refusals.map(\.devices))
+        return times.count >= 3 && times[times.count - 1] - times[0] >= 60
+            && (sizes.count > 1 || sizes.first?.entries.map(\.amount) == [1])
     }
 
     /// Reports a gang that a dead node keeps below its minimum, if the leader's plan does not name it for too long.
