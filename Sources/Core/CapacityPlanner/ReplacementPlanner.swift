@@ -225,21 +225,11 @@ public struct ReplacementPlanner: Sendable {
     ) throws(RefusedPlan) -> Offer? {
         let offers = self.preferringOtherMarkets(offers, workload, in: snapshot)
         let old = snapshot.nodeIndex(of: workload.bought[0].node.name).map { snapshot.nodes[$0].labels } ?? [:]
-        func nodes(of offer: Offer, count: Int) -> [NodeState] {
-            guard let pool = pools.first(where: { $0.name == offer.offering.pool }) else { return [] }
-            return (0..<count).compactMap {
-                pool.expectedNode(
-                    offer.offering.key, as: NodeName("(new \(pool.name) \($0))"), launch: "new",
-                    labels: pool.chosenLabels(in: old))
-            }
-        }
         // The zones of one type have almost the same price, and would use up the trials.
         var firsts: [Offer] = []
         for offer in offers where firsts.count < self.trialLimit {
             guard !firsts.contains(where: { $0.offering.key.instanceType == offer.offering.key.instanceType }),
-                let node = nodes(of: offer, count: 1).first,
-                Self.mayHold(
-                    offer.minCount == nil ? workload : workload.replacing(offer.count), offer.count, like: node)
+                Self.isLargeEnough(offer, for: workload, labels: old, pools)
             else { continue }
             firsts.append(offer)
         }
@@ -247,10 +237,39 @@ public struct ReplacementPlanner: Sendable {
         var tried: Set<Offer> = []
         for offer in firsts + sameType.prefix(3) where tried.insert(offer).inserted {
             let replaced = offer.minCount == nil ? workload : workload.replacing(offer.count)
-            let new = nodes(of: offer, count: offer.count)
+            let new = Self.nodes(of: offer, count: offer.count, labels: old, pools)
             if !new.isEmpty, try self.places(of: replaced, onto: new, in: snapshot) != nil { return offer }
         }
         return nil
+    }
+
+    /// Whether `firstThatFits` would try any of the offers. This costs no plan.
+    ///
+    /// - Parameter labels: Those of the first replaced node.
+    package func isWorthTrying(
+        _ offers: [Offer], _ workload: Workload, labels: [String: String], pools: [NodePool]
+    ) -> Bool {
+        offers.contains {
+            $0.offering.key.instanceType == workload.bought[0].offering.key.instanceType
+                || Self.isLargeEnough($0, for: workload, labels: labels, pools)
+        }
+    }
+
+    private static func nodes(of offer: Offer, count: Int, labels: [String: String], _ pools: [NodePool]) -> [NodeState]
+    {
+        guard let pool = pools.first(where: { $0.name == offer.offering.pool }) else { return [] }
+        return (0..<count).compactMap {
+            pool.expectedNode(
+                offer.offering.key, as: NodeName("(new \(pool.name) \($0))"), launch: "new",
+                labels: pool.chosenLabels(in: labels))
+        }
+    }
+
+    private static func isLargeEnough(
+        _ offer: Offer, for workload: Workload, labels: [String: String], _ pools: [NodePool]
+    ) -> Bool {
+        guard let node = Self.nodes(of: offer, count: 1, labels: labels, pools).first else { return false }
+        return Self.mayHold(offer.minCount == nil ? workload : workload.replacing(offer.count), offer.count, like: node)
     }
 
     /// A quick test before a trial: each pod of the replaced nodes runs on such a node, and their sum fits on `count` of

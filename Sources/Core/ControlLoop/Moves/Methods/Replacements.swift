@@ -15,6 +15,8 @@ struct Replacements: Sendable {
     private var pauseEnds: [NodeName: Instant] = [:]
     /// The pauses during which the cluster has changed, so that the next trial may pass.
     private var worthRetrying: Set<NodeName> = []
+    /// When the workloads that are too large for all cheaper machines are looked at again. They share one survey.
+    private var nextSizeCheck: Instant = .min
 
     private static let trialsPerSurvey = 4
     /// How often a young workload is looked at, because its move pays more with its age.
@@ -133,6 +135,14 @@ struct Replacements: Sendable {
                 guard candidates.going.isDisjoint(with: trials.anchors) else { continue }
                 workload.anchorNodes = others.subtracting(closed)
             }
+            let labels: [String: String] = workload.bought.first.flatMap { view.nodes[$0.node.name] }?.labels ?? [:]
+            guard planner.isWorthTrying(offers, workload, labels: labels, pools: pools) else {
+                if self.nextSizeCheck <= view.now {
+                    self.nextSizeCheck = view.now + Self.sizeCheckMillis(view.configuration)
+                }
+                self.pause(first, of: workload, until: self.nextSizeCheck, view)
+                continue
+            }
             guard trialCount < Self.trialsPerSurvey, proposals.count < limit else {
                 if proposals.count < limit { self.look(at: view.now + view.configuration.settleMillis) }
                 break
@@ -143,13 +153,7 @@ struct Replacements: Sendable {
                 let offer = try planner.firstThatFits(offers, workload, in: trials.settled(), pools: pools),
                 let pool = pools.firstIndex(where: { $0.name == offer.offering.pool })
             else {
-                // The only offering that fits may be in back-off.
-                let retry = view.launches.backoff[workload.bought[0].node.pool].nextEnd(atSeconds: view.now.seconds)
-                self.pauseEnds[first] = min(view.now + Self.pauseMillis, retry.map(Instant.init(seconds:)) ?? .max)
-                if retry != nil {
-                    self.worthRetrying.insert(first)
-                    self.look(at: self.pauseEnds[first])
-                }
+                self.pause(first, of: workload, until: view.now + Self.pauseMillis, view)
                 continue
             }
             proposals.append(
@@ -194,6 +198,21 @@ struct Replacements: Sendable {
     /// A second move of the same pods could take the node on which the first one counts.
     private static func isBeingEvicted(_ workload: ReplacementPlanner.Workload, _ view: ClusterView) -> Bool {
         workload.pods.contains { view.decisions.evictions[$0.key] != nil }
+    }
+
+    private static func sizeCheckMillis(_ configuration: ControlLoopConfiguration) -> Int64 {
+        min(Self.pauseMillis, max(60_000, configuration.consolidateMillis))
+    }
+
+    /// Pauses the workload until `end`, or until a back-off in its pool ends.
+    private mutating func pause(
+        _ first: NodeName, of workload: ReplacementPlanner.Workload, until end: Instant, _ view: ClusterView
+    ) {
+        let retry: Int64? = view.launches.backoff[workload.bought[0].node.pool].nextEnd(atSeconds: view.now.seconds)
+        self.pauseEnds[first] = min(end, retry.map(Instant.init(seconds:)) ?? .max)
+        guard retry != nil else { return }
+        self.worthRetrying.insert(first)
+        self.look(at: self.pauseEnds[first])
     }
 
     private mutating func look(at time: Instant?, or other: Instant? = nil) {
