@@ -35,7 +35,7 @@ struct Emptying: Hashable {
         // Another autoscaler buys for its pods only once they are pending, so the node does not wait for them.
         let placed: [PodState] = view.stayingPods(move.places.map(\.pod))
         self.jobWaitMillis = view.successorTime(of: placed, evictedAt: view.now) - view.now
-        self.idle = view.boughtNodes.subtracting(view.nodesInUse())
+        self.idle = view.emptyBoughtNodes
         self.returns = Dictionary(grouping: placed) { StandIn.Workload(of: $0, view.gangs) }
             .map { AwaitedReturn(workload: $0.key, count: $0.value.count) }
     }

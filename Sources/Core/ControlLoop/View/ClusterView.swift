@@ -99,6 +99,8 @@ final class ClusterView: PodLocations, Sendable {
         Set(self.launches.all.flatMap(\.claim.machines).compactMap { self.cluster.nodeByMachine[$0.id] })
     }
 
+    var emptyBoughtNodes: Set<NodeName> { self.boughtNodes.subtracting(self.nodesInUse()) }
+
     func offering(of claim: LaunchClaim) -> NodeOffering? { self.templates.offering(claim.offering, in: claim.pool) }
 
     func price(of claim: LaunchClaim) -> Int64 {

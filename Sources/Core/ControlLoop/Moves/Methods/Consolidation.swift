@@ -87,7 +87,7 @@ struct Consolidation: Sendable {
             self.state.lookAgain(atMillis: quiet.isEmpty ? next : min(next ?? earliest, earliest))
             return []
         }
-        let hopeful = quiet.filter(FreeDevices(snapshot, besides: reserved).mayTakePods)
+        let hopeful = quiet.filter(FreeDevices(snapshot, besides: reserved.union(view.emptyBoughtNodes)).mayTakePods)
         let untried =
             hopeful.isEmpty
             ? [] : self.state.untried(of: hopeful, asking: self.question(snapshot, candidates, reserved, view))
@@ -101,6 +101,7 @@ struct Consolidation: Sendable {
             self.state.noteTrial(of: node.name)
             if try trials.canEmpty(node) { return [.beginEmptying(node.name)] }
         }
+        if untried.count <= Self.trialsPerSurvey { self.state.lookAgain(atMillis: next) }
         return []
     }
 }

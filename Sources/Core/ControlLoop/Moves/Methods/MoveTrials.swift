@@ -94,7 +94,7 @@ struct MoveTrials {
         }
         limits.protectedPods = Set(protected.map(\.key))
         // Do not move pods to empty nodes that Berth bought: these are kept warm for other pods, or will be scaled down.
-        limits.closedNodes = view.boughtNodes.subtracting(view.nodesInUse())
+        limits.closedNodes = view.emptyBoughtNodes
         // A move to a node that ends soon would be followed by another move, and perhaps by a purchase.
         let soon = view.wallSeconds.addingSaturated(view.configuration.restMillis / 1000)
         limits.closedNodes.formUnion(snapshot.nodes.filter { $0.endSeconds ?? .max < soon }.map(\.name))
