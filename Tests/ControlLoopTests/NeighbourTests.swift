@@ -371,6 +371,16 @@ struct NeighbourTests {
         #expect(world.briefs.contains("record t-1 1 in a launching []"))
     }
 
+    @Test("an analysis is urgent once a batch is complete")
+    func purchaseDue() throws {
+        var configuration = CapacityWorld.configuration(from: .controller.ofController)
+        configuration.purchaseDelayMillis = 2000
+        var loop = CapacityWorld(pods: [Self.pod("p")], pool: Self.pool(), configuration: configuration).loop
+        #expect(!loop.isPurchaseDue)
+        _ = loop.apply(.tick, atMillis: try #require(loop.published).atMillis + 400)
+        #expect(loop.isPurchaseDue)
+    }
+
     @Test("the controller buys when pods stop coming, and after two seconds at most", arguments: [1, 3, 7])
     func batch(count: Int) {
         var configuration = CapacityWorld.configuration(from: .controller.ofController)
