@@ -33,6 +33,7 @@ struct ChaosTests {
                 seed: UInt64(2_000_919),
                 why: "beside room kept on time-sliced cards other cards were named than the plugin would give"
             ),
+            (1_798_809_000_196, "a take-back counted pods that were not released yet"),
             (65, "one preemptor shrank a gang and another took the rest, although the first eviction was refused"),
             (558, "a pod was moved although its new node had gone during the notice"),
             (2_809, "two workloads whose replacement did not fit woke each other for ever"),

@@ -95,7 +95,8 @@ extension ControlLoop {
         }
         let places: [Assignment] = own.flatMap(\.reservations) + reserved + delayed + self.plannedForOthers(plan)
         self.holds.nominations.replace(by: places, reserved: reserved, self.view, &self.outbox)
-        self.evict(self.preemptions.begin(own, isBlind: self.isBlind, self.configuration, now))
+        let due: [Preemption] = own.isEmpty ? [] : own.filter { [grounds = self.grounds] in !grounds.isPremature($0) }
+        self.evict(self.preemptions.begin(due, isBlind: self.isBlind, self.configuration, now))
     }
 
     /// Audit records of the actions that this cycle has requested.

@@ -25,6 +25,12 @@ struct EvictionGrounds {
         }
     }
 
+    /// Whether a take-back rests on pods whose placement may still fail. Their owner would then be within its guarantee.
+    func isPremature(_ preemption: Preemption) -> Bool {
+        preemption.disruptions.first?.isForGuarantee == true && !self.areAboveGuarantees(preemption.victims)
+            && self.areAboveGuarantees(preemption.victims, countsUnconfirmed: true)
+    }
+
     private func stillWants(_ reason: EvictionReason, for keys: [PodKey]) -> Bool {
         let nodes = keys.map { self.view.pods[$0]?.state.node }
         switch reason {
@@ -49,12 +55,14 @@ struct EvictionGrounds {
 
     /// Whether the pods' owners still hold more than their guarantees. Other work of theirs may have ended during the notice.
     ///
+    /// - Parameter countsUnconfirmed: Whether placements count that the watch has not shown yet.
     /// - Complexity: O(pods).
-    private func areAboveGuarantees(_ keys: [PodKey]) -> Bool {
+    private func areAboveGuarantees(_ keys: [PodKey], countsUnconfirmed: Bool = false) -> Bool {
         let policy = self.view.configuration.planner.queue
         var held = Dictionary(keys.compactMap { self.view.pods[$0].map { (policy.owner(of: $0.state), 0) } }) { $1 }
         for pod in self.view.pods.values
         where !pod.state.isTerminating && held[policy.owner(of: pod.state)] != nil && self.view.place(of: pod) != nil {
+            guard countsUnconfirmed || self.view.decisions.assignment(of: pod.state.key) == nil else { continue }
             held[policy.owner(of: pod.state)]? += pod.state.cardThousandths
         }
         return held.allSatisfy { $1 > 1000 * policy.guarantees[$0, default: 0] }
