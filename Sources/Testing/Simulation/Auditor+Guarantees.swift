@@ -63,7 +63,13 @@ extension Auditor {
         let teams = Dictionary(grouping: cluster.pods.map(\.state)) { $0.labels[SimulatedWorkload.teamLabel] }
         var refused: Set<PodKey> = []
         for case (let team?, let pods) in teams {
-            for pod in pods where pod.node == nil && pod.isFirm(among: pods, cluster.budgets) {
+            // A gang is evicted as a whole, so one member's budget protects all.
+            let guarded: Set<PodGroupKey> = Set(
+                pods.filter { pod in cluster.budgets.contains { $0.covers(pod) } }.compactMap(\.group))
+            for pod in pods
+            where pod.node == nil
+                && (pod.isFirm(among: pods, cluster.budgets) || pod.group.map(guarded.contains) == true)
+            {
                 let wanted: [PodState] = pods.filter {
                     $0.controller == pod.controller
                         || $0.node != nil
