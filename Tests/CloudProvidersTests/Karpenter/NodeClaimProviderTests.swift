@@ -147,6 +147,36 @@ struct NodeClaimProviderTests {
         #expect(try await world.names(RecordedWorld.claims) == ["c-0"])
     }
 
+    enum Race: CaseIterable { case lost, withinLimit, ownHasNode, rivalHasNode }
+
+    @Test("a launch gives way if Karpenter has used up the limit at the same time", arguments: Race.allCases)
+    func race(race: Race) async throws {
+        let world = try await self.world()
+        let provider = await world.provider(of: self.pool { ($0.nodePool, $0.checksNodePoolLimits) = ("gpu", true) })
+        try await world.client.create(
+            [
+                "apiVersion": "karpenter.sh/v1", "kind": "NodePool", "metadata": ["name": "gpu"],
+                "spec": ["limits": ["nodes": race == .withinLimit ? "2" : "1"]],
+            ], in: ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodepools"))
+        await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request(1)) }
+        var rival = JSONTree(try #require(try await world.client.list(RecordedWorld.claims).objects.first).value)
+        rival["metadata"] = ["name": "rival", "labels": ["karpenter.sh/nodepool": "gpu"]]
+        try await world.client.create(rival, in: RecordedWorld.claims)
+        try await self.launch(["t-0", "rival"], in: world)
+        if race == .ownHasNode || race == .rivalHasNode {
+            var path = RecordedWorld.claims
+            path.name = race == .ownHasNode ? "t-0" : "rival"
+            try await world.client.patch(path.subresource("status"), .merge, ["status": ["nodeName": "n"]])
+        }
+        if race == .lost {
+            let error = await #expect(throws: NodePoolError.self) { try await provider.grow(self.request(1)) }
+            #expect(error?.code == .quota)
+            #expect(error?.leftMachines == [MachineID("i-t-0")])
+        } else {
+            #expect(try await provider.grow(self.request(1)).count == 1)
+        }
+    }
+
     @Test("throttling does not end a launch, unless it lasts for minutes")
     func throttled() async throws {
         let world = try await self.world()

@@ -79,7 +79,11 @@ struct PoolActionPerformer: Sendable {
                 pool: claim.pool, offering: claim.offering, count: claim.count, minCount: claim.minCount,
                 clientToken: claim.token)
             (request.needsEFA, request.awaitsGPUs, request.labels) = (claim.needsEFA, claim.awaitsGPUs, claim.labels)
-            return .launched(try await provider.grow(request).map(\.id).sorted())
+            do throws(NodePoolError) { return .launched(try await provider.grow(request).map(\.id).sorted()) } catch {
+                // So many machines would count as a success. After a refusal, the loop lists them and deletes them.
+                let isOverLimit: Bool = error.code == .quota && error.leftMachines.count >= claim.minCount
+                throw isOverLimit ? NodePoolError(.quota, error.detail) : error
+            }
         case .delete(let pool, let machines):
             try await provider.delete(machines, of: pool)
             return .succeeded

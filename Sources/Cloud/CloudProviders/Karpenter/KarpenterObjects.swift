@@ -72,9 +72,9 @@ struct KarpenterObjects: Sendable {
         } catch { throw NodePoolError(error) }
     }
 
-    /// Why the NodePool does not allow these machines now; nil if it does. Karpenter checks its limits only for its own
+    /// The resource whose limit these machines would exceed now, if any. Karpenter checks its limits only for its own
     /// claims, and may have used them up since the pools were discovered.
-    func refusal(
+    func exceededLimit(
         of nodePool: ManifestObject, adding count: Int, _ machine: PoolSettings.MachineSetting?
     ) async throws(NodePoolError) -> String? {
         let (name, pool) = (nodePool.key.name, nodePool.value)
@@ -94,7 +94,7 @@ struct KarpenterObjects: Sendable {
             let claimed: Double = claims.reduce(0) { $0 + (key == "nodes" ? 1 : amount($1.size?[key]) ?? 0) }
             let used = max(claimed, amount(pool["status"]?["resources"]?[key]) ?? 0)
             if let limit = amount(value), used + Double(count) * sizes[key, default: 0] > limit {
-                return "\(count) more machines would exceed the limit of NodePool \(name) on \(key)"
+                return key
             }
         }
         return nil

@@ -55,6 +55,9 @@ public struct NodeClaimProvider: NodePoolProvider {
             try await self.end(request, because: NodePoolError(.noCapacity, "\(request.offering): \(why)"))
         case .complete(let launched, let failed):
             for claim in claims where failed.contains(claim.name) { try await self.objects.delete(claim) }
+            if let refusal = try? await self.limitPassedInRace(by: claims) {
+                try await self.end(request, because: NodePoolError(.quota, refusal))
+            }
             return claims.filter { launched.contains($0.name) }.map { self.machine($0, request.offering) }
                 .sorted { $0.id < $1.id }
         case .wait(let launchedCount, let failed, let missing):
@@ -112,12 +115,28 @@ public struct NodeClaimProvider: NodePoolProvider {
             try await self.end(
                 request, because: NodePoolError(.quota, "NodePool \(name) does not exist or is being deleted"))
         }
-        if let refusal = try await self.objects.refusal(
+        if let resource = try await self.objects.exceededLimit(
             of: found, adding: count, self.pool.machine(request.offering.instanceType))
         {
+            let refusal: String = "\(count) more machines would exceed the limit of NodePool \(name) on \(resource)"
             try await self.end(request, because: NodePoolError(.quota, refusal))
         }
         return found
+    }
+
+    /// Why the launch gives way to claims that Karpenter has created at the same time; nil if it need not. Neither program
+    /// then counted the other's. A launch with a node stays, because pods may already run there.
+    private func limitPassedInRace(by own: [MachineClaim]) async throws(NodePoolError) -> String? {
+        guard self.setting.checksNodePoolLimits, let name = self.setting.nodePool,
+            own.allSatisfy({ $0.nodeName == nil }),
+            let nodePool = try await self.objects.nodePool(name),
+            let resource = try await self.objects.exceededLimit(of: nodePool, adding: 0, nil)
+        else { return nil }
+        let hasRival: Bool = try await self.objects.claims(MachineClaim.nodePool, name).contains {
+            $0.clientToken == nil && $0.nodeName == nil && !$0.isTerminating
+        }
+        return hasRival
+            ? "Karpenter bought at the same time, so NodePool \(name) exceeds its limit on \(resource)" : nil
     }
 
     /// Deletes the launch's claims that have no machine, then throws `refusal` with the machines of the others. If a
