@@ -14,7 +14,7 @@ struct MachineClaim {
     let nodeName: String?
     /// Nil unless the claim has the condition `Drifted`.
     let drift: (reason: String, sinceSeconds: Int64?)?
-    /// What counts against its NodePool's limits: the machine's capacity, or the pods' requests until there is a machine.
+    /// What counts against its NodePool's limits: the machine's capacity, or the claim's requests until there is a machine.
     let size: JSONValue?
     /// Why Karpenter could not launch the machine; nil if it has reported no failure.
     let failure: String?
@@ -134,7 +134,7 @@ extension ProviderSetting.NodeClaims {
         return ["apiVersion": "karpenter.sh/v1", "kind": "NodeClaim", "metadata": metadata, "spec": spec]
     }
 
-    /// The resources that the claim requests. The amount does not matter.
+    /// The resources of which the claim requests one each.
     private static func requestedResources(_ request: LaunchRequest, _ pool: PoolSettings) -> [ResourceName] {
         var resources: [ResourceName] = []
         // Otherwise Karpenter takes a starting node for one without GPUs, and buys again, even beyond its limits.

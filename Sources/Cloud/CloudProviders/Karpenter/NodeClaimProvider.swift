@@ -55,7 +55,8 @@ public struct NodeClaimProvider: NodePoolProvider {
             try await self.end(request, because: NodePoolError(.noCapacity, "\(request.offering): \(why)"))
         case .complete(let launched, let failed):
             for claim in claims where failed.contains(claim.name) { try await self.objects.delete(claim) }
-            if let refusal = try? await self.limitPassedInRace(by: claims) {
+            // If the limits cannot be read, the machines stay.
+            if let refusal = try? await self.reasonToGiveWay(for: claims) {
                 try await self.end(request, because: NodePoolError(.quota, refusal))
             }
             return claims.filter { launched.contains($0.name) }.map { self.machine($0, request.offering) }
@@ -126,7 +127,7 @@ public struct NodeClaimProvider: NodePoolProvider {
 
     /// Why the launch gives way to claims that Karpenter has created at the same time; nil if it need not. Neither program
     /// then counted the other's. A launch with a node stays, because pods may already run there.
-    private func limitPassedInRace(by own: [MachineClaim]) async throws(NodePoolError) -> String? {
+    private func reasonToGiveWay(for own: [MachineClaim]) async throws(NodePoolError) -> String? {
         guard self.setting.checksNodePoolLimits, let name = self.setting.nodePool,
             own.allSatisfy({ $0.nodeName == nil }),
             let nodePool = try await self.objects.nodePool(name),
