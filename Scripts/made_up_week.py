@@ -102,21 +102,25 @@ def shape(kind: Kind) -> Object:
         "isService": False, "isDaemon": False, "claimsDevices": False, "hasOtherRules": False}
 
 
-def choose_nodes(job: Job, nodes: list[Node]) -> list[Node]:
-    """One node for each pod. Those that it has to buy are added to `nodes`."""
+def choose_nodes(job: Job, nodes: list[Node], running: list[Node]) -> list[Node]:
+    """One running node for each pod. Those that it has to buy are added to both lists."""
     now, gpus = job.submit_seconds, job.kind.gpus_per_pod
-    chosen = sorted((node for node in nodes if node.free_gpus(now) >= gpus), key=lambda node: -node.free_gpus(now))
+    chosen = sorted((node for node in running if node.free_gpus(now) >= gpus), key=lambda node: -node.free_gpus(now))
     while len(chosen) < job.kind.pod_count:
         nodes.append(Node(f"node-{len(nodes)}", min(size for size in MACHINES if size >= gpus), now + BOOT_SECONDS))
+        running.append(nodes[-1])
         chosen.append(nodes[-1])
     return chosen[:job.kind.pod_count]
 
 
 def history(jobs: list[Job]) -> str:
     nodes: list[Node] = []
+    running: list[Node] = []
     pods: list[Object] = []
     for number, job in enumerate(jobs):
-        chosen, now = choose_nodes(job, nodes), job.submit_seconds
+        now = job.submit_seconds
+        running = [node for node in running if now < node.end_seconds]
+        chosen = choose_nodes(job, nodes, running)
         end = max(now, *(node.start_seconds for node in chosen)) + job.duration_seconds
         for node in chosen:
             node.pods.append((end, job.kind.gpus_per_pod))
