@@ -109,6 +109,39 @@ struct GuaranteeTests {
         #expect(Self.plan(pods + [budget]).table.contains("out of their PodDisruptionBudget"))
     }
 
+    @Test("a budget on one member makes the gang's minimum fill the guarantee", arguments: [1, 2])
+    func budgetOnLauncher(minimum: Int) {
+        let marks = "berth.dev/pod-group: g, berth.dev/min-member: '\(minimum)', berth.dev/may-be-stopped: 'true'"
+        let gang = [("launcher", 0), ("worker", 8)].map { role, gpus in
+            SmallPlan.object(
+                "v1/Pod", role, isExported: true,
+                metadata: "namespace: a, labels: {role: \(role)}, annotations: {\(marks)}",
+                "schedulerName: berth, nodeName: n1, \(SmallPlan.containers(gpus: gpus))")
+        }
+        let budget = SmallPlan.object(
+            "policy/v1/PodDisruptionBudget", "launcher", metadata: "namespace: a",
+            "maxUnavailable: 0, selector: {matchLabels: {role: launcher}}")
+        let plan = Self.plan(gang + [budget, Self.pod("more", in: "a")])
+        #expect(plan.pending == (minimum == 2 ? ["more"] : []), "\(plan.table)")
+    }
+
+    @Test("under a protected head, only optional workers borrow", arguments: [0, 1])
+    func protectedHead(minimum: Int) {
+        func template(_ role: String, gpus: Int) -> String {
+            "template: {metadata: {labels: {role: \(role)}, annotations: {berth.dev/may-be-stopped: 'true'}}, "
+                + "spec: {schedulerName: berth, \(SmallPlan.containers(gpus: gpus))}}"
+        }
+        let cluster = SmallPlan.object(
+            "ray.io/v1/RayCluster", "r", metadata: "namespace: c",
+            "enableInTreeAutoscaling: true, headGroupSpec: {\(template("head", gpus: 0))}, workerGroupSpecs: [{groupName: w, "
+                + "replicas: 1, minReplicas: \(minimum), maxReplicas: 2, \(template("worker", gpus: 8))}]")
+        let budget = SmallPlan.object(
+            "policy/v1/PodDisruptionBudget", "head", metadata: "namespace: c",
+            "maxUnavailable: 0, selector: {matchLabels: {role: head}}")
+        let table = Self.plan([cluster, budget]).table
+        #expect(table.contains("AboveGuarantee") == (minimum > 0), "\(table)")
+    }
+
     @Test("a Job borrows only with a retry for each pod, and one for a crash", arguments: [1, 2, 3])
     func retries(limit: Int) {
         let job = SmallPlan.object(

@@ -63,13 +63,7 @@ extension Auditor {
         let teams = Dictionary(grouping: cluster.pods.map(\.state)) { $0.labels[SimulatedWorkload.teamLabel] }
         var refused: Set<PodKey> = []
         for case (let team?, let pods) in teams {
-            // A gang is evicted as a whole, so one member's budget protects all.
-            let guarded: Set<PodGroupKey> = Set(
-                pods.filter { pod in cluster.budgets.contains { $0.covers(pod) } }.compactMap(\.group))
-            for pod in pods
-            where pod.node == nil
-                && (pod.isFirm(among: pods, cluster.budgets) || pod.group.map(guarded.contains) == true)
-            {
+            for pod in pods where pod.node == nil && pod.isFirm(among: pods, cluster.budgets) {
                 let wanted: [PodState] = pods.filter {
                     $0.controller == pod.controller
                         || $0.node != nil
@@ -89,8 +83,13 @@ extension [PodState] {
 }
 
 extension PodState {
-    /// Whether a take-back may not stop the pod.
+    /// Whether a take-back may not stop the pod. One protected member protects its gang.
     fileprivate func isFirm(among pods: [PodState], _ budgets: [DisruptionBudget]) -> Bool {
+        let peers: [PodState] = self.group == nil ? [] : pods.filter { $0.group == self.group }
+        return ([self] + peers).contains { $0.isProtected(among: pods, budgets) }
+    }
+
+    private func isProtected(among pods: [PodState], _ budgets: [DisruptionBudget]) -> Bool {
         if budgets.contains(where: { $0.covers(self) }) { return true }
         let count: Int = pods.count { $0.controller == self.controller }
         let lacksRetries: Bool = self.jobRetries?.evictionsLeft ?? .max < count + (self.group == nil ? 1 : count)

@@ -54,22 +54,25 @@ extension PlanningCycle {
         }
     }
 
-    /// Also counts the pods as firm that a disruption budget covers, or whose Job lacks the retries for their eviction.
+    /// Also counts the `FirmPods` as firm.
     ///
-    /// - Complexity: One pass over the pods for each plan.
+    /// - Complexity: One pass over the pods for each plan, and one over the firm and the starting pods for each call.
     mutating func countingFirmPods(in before: OwnerShares) -> OwnerShares {
-        guard !self.snapshot.budgets.isEmpty || !before.podCountByJob.isEmpty else { return before }
-        let pods = self.snapshot.pods
-        func isFirm(_ pod: PodState) -> Bool {
-            guard pod.usesDevices else { return false }
-            return pod.lacksRetries(amongPodCount: before.podCountByJob[pod.controller, default: 0])
-                || self.hasBudget(pod)
+        let (pods, tree) = (self.snapshot.pods, self.state.groups)
+        guard !self.snapshot.budgets.isEmpty || !before.podCountByJob.isEmpty || !tree.groups.isEmpty else {
+            return before
         }
-        let running = self.guarantees.firmPods ?? pods.indices.filter { pods[$0].node != nil && isFirm(pods[$0]) }
+        let firm: FirmPods = FirmPods(
+            pods: pods, budgets: self.snapshot.budgets, podCountByJob: before.podCountByJob, group: self.snapshot.group,
+            gang: { tree.topGroupByPod[$0] < 0 ? nil : tree.groups[tree.topGroupByPod[$0]].key })
+        let running = self.guarantees.firmPods ?? firm.all(among: pods.indices.filter { pods[$0].node != nil })
         self.guarantees.firmPods = running
         let starting = self.placedPods + self.holds.all.filter(\.cause.isBeingCleared).flatMap(\.pods)
+        let gangs: Set<Int> = Set(starting.map { tree.topGroupByPod[$0] }).subtracting([-1])
+        let peers: [Int] = gangs.flatMap { tree.pods(below: $0) }.filter { pods[$0].node != nil }
+        let others: [Int] = running.filter { !gangs.contains(tree.topGroupByPod[$0]) }
         var shares = before
-        for pod in running + starting.filter({ isFirm(pods[$0]) }) { shares.countAsFirm(pods[pod]) }
+        for pod in others + firm.all(among: starting + peers) { shares.countAsFirm(pods[pod]) }
         return shares
     }
 
@@ -98,7 +101,7 @@ extension PlanningCycle {
     func obstacleToRecall(of unit: DemandUnit, _ jobPodCounts: [ControllerKey: Int]) -> Protection? {
         var pods = unit.pods.map { self.snapshot.pods[$0] }
         // Optional workers are taken back without their head.
-        if pods.allSatisfy({ !$0.usesDevices || $0.stopCost.peerLoss == .goesOn }) { pods = pods.filter(\.usesDevices) }
+        if pods.allSatisfy({ !$0.usesDevices || self.isOptionalWorker($0) }) { pods = pods.filter(\.usesDevices) }
         if pods.contains(where: self.hasBudget) { return .budget }
         guard pods.allSatisfy(\.yieldsToGuarantees) else { return .endsWork }
         let lacksRetries: Bool = Dictionary(grouping: pods, by: \.controller).contains { job, own in
@@ -143,6 +146,10 @@ extension PlanningCycle {
         let surge: Int = sizes.suffix(max(0, min(old.count, rollout.maxSurge)) * unit.pods.count).reduce(0, +)
         self.guarantees.surgeThousandths[rollout] = surge
         return surge
+    }
+
+    private func isOptionalWorker(_ pod: PodState) -> Bool {
+        pod.stopCost.peerLoss == .goesOn && pod.group.flatMap(self.snapshot.group)?.minMember ?? 0 == 0
     }
 
     private func hasBudget(_ pod: PodState) -> Bool { self.snapshot.budgets.contains { $0.covers(pod) } }
