@@ -95,7 +95,7 @@ extension ControlLoop {
         }
         let places: [Assignment] = own.flatMap(\.reservations) + reserved + delayed + self.plannedForOthers(plan)
         self.holds.nominations.replace(by: places, reserved: reserved, self.view, &self.outbox)
-        let due: [Preemption] = own.isEmpty ? [] : own.filter { [grounds = self.grounds] in !grounds.isPremature($0) }
+        let due: [Preemption] = own.isEmpty ? [] : self.grounds.due(among: own)
         self.evict(self.preemptions.begin(due, isBlind: self.isBlind, self.configuration, now))
     }
 

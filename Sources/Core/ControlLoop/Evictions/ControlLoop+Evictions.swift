@@ -2,7 +2,9 @@ import SchedulingModel
 
 /// Carries out the steps of `Evictions`, and tells it whether the parts still want an eviction.
 extension ControlLoop {
-    var grounds: EvictionGrounds { EvictionGrounds(view: self.view, holds: self.holds, moves: self.moves) }
+    var grounds: EvictionGrounds {
+        EvictionGrounds(view: self.view, holds: self.holds, moves: self.moves, evictions: self.evictions)
+    }
 
     mutating func evict(_ evictions: [Eviction]) {
         if !evictions.isEmpty { self.take(self.evictions.begin(evictions, self.view)) }

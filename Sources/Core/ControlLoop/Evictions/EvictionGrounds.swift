@@ -8,6 +8,7 @@ struct EvictionGrounds {
     let view: ClusterView
     let holds: Holds
     let moves: Moves
+    let evictions: Evictions
 
     func stillWants(_ eviction: Eviction) -> Bool {
         Dictionary(grouping: eviction, by: \.value).allSatisfy { self.stillWants($0, for: $1.map(\.key)) }
@@ -25,10 +26,16 @@ struct EvictionGrounds {
         }
     }
 
-    /// Whether a take-back rests on pods whose placement may still fail. Their owner would then be within its guarantee.
-    func isPremature(_ preemption: Preemption) -> Bool {
-        preemption.disruptions.first?.isForGuarantee == true && !self.areAboveGuarantees(preemption.victims)
-            && self.areAboveGuarantees(preemption.victims, countsUnconfirmed: true)
+    /// Leaves out the take-backs that the released and bound pods do not justify yet. A later plan proposes them again.
+    func due(among preemptions: [Preemption]) -> [Preemption] {
+        var chosen: Set<PodKey> = []
+        return preemptions.filter { preemption in
+            let isDue: Bool =
+                preemption.disruptions.first?.isForGuarantee != true
+                || self.areBorrowers(Set(preemption.victims), after: chosen)
+            if isDue { chosen.formUnion(preemption.victims) }
+            return isDue
+        }
     }
 
     private func stillWants(_ reason: EvictionReason, for keys: [PodKey]) -> Bool {
@@ -45,7 +52,10 @@ struct EvictionGrounds {
                 || self.view.pods[holder].map {
                     $0.mechanism == .scheduler && $0.state.group == nil && self.view.place(of: $0) == nil
                 } == true
-        case .aboveGuarantee(let holder): return self.holds.nominations[holder] != nil && self.areAboveGuarantees(keys)
+        case .aboveGuarantee(let holder):
+            // A failed call is repeated for one pod, but all victims count.
+            let victims: Set<PodKey> = Set(self.view.decisions.evictions.filter { $0.value == reason }.keys).union(keys)
+            return self.holds.nominations[holder] != nil && self.areBorrowers(victims)
         case .leavesSpot, .moved, .consolidated, .replaced:
             return self.moves.isWanted(reason, of: keys.compactMap { self.view.pods[$0]?.state }, self.holds, self.view)
         case .interrupted(let node), .gangMoves(_, let node):
@@ -53,19 +63,28 @@ struct EvictionGrounds {
         }
     }
 
-    /// Whether the pods' owners still hold more than their guarantees. Other work of theirs may have ended during the notice.
+    /// Whether the pods' owners certainly borrow enough to lose them all. Other work may have ended since the plan.
     ///
-    /// - Parameter countsUnconfirmed: Whether placements count that the watch has not shown yet.
+    /// - Parameter earlier: The victims of other evictions that are about to begin.
     /// - Complexity: O(pods).
-    private func areAboveGuarantees(_ keys: [PodKey], countsUnconfirmed: Bool = false) -> Bool {
-        let policy = self.view.configuration.planner.queue
-        var held = Dictionary(keys.compactMap { self.view.pods[$0].map { (policy.owner(of: $0.state), 0) } }) { $1 }
-        for pod in self.view.pods.values
-        where !pod.state.isTerminating && held[policy.owner(of: pod.state)] != nil && self.view.place(of: pod) != nil {
-            guard countsUnconfirmed || self.view.decisions.assignment(of: pod.state.key) == nil else { continue }
-            held[policy.owner(of: pod.state)]? += pod.state.cardThousandths
+    private func areBorrowers(_ victims: Set<PodKey>, after earlier: Set<PodKey> = []) -> Bool {
+        let policy: QueuePolicy = self.view.configuration.planner.queue
+        let owners: Set<String> = Set(victims.compactMap { self.view.pods[$0].map { policy.owner(of: $0.state) } })
+        let holders: [PodState] = self.view.pods.values.compactMap { pod in
+            let key: PodKey = pod.state.key
+            guard owners.contains(policy.owner(of: pod.state)),
+                pod.state.node != nil || self.view.holdsPinnedNode(pod, self.view.now),
+                !pod.state.isTerminating, !earlier.contains(key)
+            else { return nil }
+            switch self.view.decisions[key]?.kind {
+            case nil: return pod.state
+            case .evict(.aboveGuarantee):
+                return victims.contains(key) || self.evictions.awaitsCall(key) ? pod.state : nil
+            case .evict, .place, .gone: return nil
+            }
         }
-        return held.allSatisfy { $1 > 1000 * policy.guarantees[$0, default: 0] }
+        return !holders.isEmpty
+            && ExcessLedger.allows(
+                evicting: victims, among: holders, self.view.gangs, budgets: self.view.budgets, policy)
     }
-
 }

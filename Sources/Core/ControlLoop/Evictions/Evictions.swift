@@ -74,6 +74,11 @@ struct Evictions: Sendable {
             + [self.turns.nextLook].compactMap(\.self)
     }
 
+    /// Whether the pod's eviction waits for its dry runs or the end of its notice.
+    func awaitsCall(_ key: PodKey) -> Bool {
+        self.numberByPod[key].flatMap { self.prepared[$0] } != nil
+    }
+
     /// How long these pods get for a checkpoint before a move. Services need no time.
     static func noticeMillis(for pods: [PodState]) -> Int64 {
         pods.contains { $0.stopCost.kind != .serves && $0.stopCost.cause != .unstated } ? Self.noticeMillis : 0

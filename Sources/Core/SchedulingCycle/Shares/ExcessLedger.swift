@@ -1,10 +1,10 @@
-import SchedulingModel
+package import SchedulingModel
 
 /// Counts victims against what their owners hold above their guarantees.
 ///
 /// The last victim may take its owner below the guarantee. Otherwise one gang on the whole cluster could never be evicted. Each
 /// eviction lowers the sum of the excesses, so owners cannot evict each other in turn.
-struct ExcessLedger {
+package struct ExcessLedger {
     private struct Account {
         let excess: Int
         var taken: Int = 0
@@ -26,6 +26,8 @@ struct ExcessLedger {
     private var takenByGang: [Int: Int] = [:]
 
     init(_ shares: OwnerShares) {
+        // No work is evicted because its owner keeps a node empty.
+        let shares: OwnerShares = shares.withoutSpares
         self.policy = shares.policy
         for share in shares.all where share.borrowed > 0 {
             self.accounts[share.owner] = Account(excess: share.borrowed)
@@ -62,5 +64,35 @@ struct ExcessLedger {
         self.accounts[owner] = account
         if let gang { self.takenByGang[gang] = whole }
         return true
+    }
+}
+
+extension ExcessLedger {
+    /// Whether the victims of a planned take-back are still borrowers.
+    ///
+    /// - Parameter holders: The pods of their owners that have a node, with the victims.
+    package static func allows(
+        evicting victims: Set<PodKey>, among holders: [PodState], _ gangs: GangDirectory, budgets: [DisruptionBudget],
+        _ policy: QueuePolicy
+    ) -> Bool {
+        var shares: OwnerShares = OwnerShares(policy)
+        for pod in holders { shares.count(placed: pod, sign: 1) }
+        let firm: FirmPods = FirmPods(
+            pods: holders, budgets: budgets, podCountByJob: shares.podCountByJob, group: { gangs.groups[$0] },
+            gang: { gangs.gang(of: holders[$0]) })
+        let leaving: [PodState] = holders.filter { victims.contains($0.key) }
+        if leaving.contains(where: \.yieldsAfterJobs) {
+            for pod in firm.all(among: holders.indices) { shares.countAsFirm(holders[pod]) }
+        }
+
+        var ledger: ExcessLedger = ExcessLedger(shares)
+        let staying: Set<PodGroupKey> = Set(
+            holders.lazy.filter { !victims.contains($0.key) }.compactMap(gangs.gang(of:)))
+        return Dictionary(grouping: leaving, by: gangs.gang(of:)).allSatisfy {
+            gang, pods in
+            let goesWhole: Bool =
+                gang.map { !staying.contains($0) && gangs.groups[$0]?.isEvictedSingly != true } ?? false
+            return goesWhole ? ledger.spend(pods) : pods.allSatisfy { ledger.spend([$0]) }
+        }
     }
 }

@@ -13,6 +13,7 @@ struct OwnerShares: Sendable {
     /// The number of each owner's pods that wait for devices.
     private(set) var waitingCountByOwner: [String: Int] = [:]
     private var small = SmallShares()
+    private var spares: [PodState] = []
 
     init(_ policy: QueuePolicy, of pods: [PodState] = []) {
         self.policy = policy
@@ -21,6 +22,13 @@ struct OwnerShares: Sendable {
 
     /// Adds or removes a pod. Only a spare counts, and a pod that has a node and is not terminating.
     mutating func count(_ pod: PodState, sign: Int) {
+        if pod.standIn?.cause == .spare {
+            if sign > 0 {
+                self.spares.append(pod)
+            } else if let index = self.spares.firstIndex(where: { $0.key == pod.key }) {
+                self.spares.remove(at: index)
+            }
+        }
         if pod.node != nil && !pod.isTerminating || pod.standIn?.cause == .spare {
             self.count(placed: pod, sign: sign)
         } else if pod.node == nil, pod.schedulingPhase == .pending, pod.usesDevices {
@@ -57,6 +65,8 @@ struct OwnerShares: Sendable {
         self.thousandthsByOwner.add(thousandths, to: owner)
         if isFirm { self.firmThousandthsByOwner.add(thousandths, to: owner) }
     }
+
+    var withoutSpares: OwnerShares { self.spares.reduce(into: self) { $0.count($1, sign: -1) } }
 
     func held(by owner: String) -> Int { self.thousandthsByOwner[owner] ?? 0 }
 
