@@ -26,6 +26,11 @@ struct KarpenterNodePool {
     private static func closure(_ object: ManifestObject) -> String? {
         if object.isBeingDeleted { return "it is being deleted" }
         if object.value["spec"]?["replicas"]?.integer != nil { return "it has a fixed number of nodes (spec.replicas)" }
+        if let limits = object.value["spec"]?["limits"], limits.isObject {
+            for (key, value) in limits.members where Self.isMalformed(limit: value) {
+                return "its limit on \(key) is not a quantity"
+            }
+        }
         let conditions = object.value["status"]?["conditions"].map { Array($0.elements) } ?? []
         guard conditions.contains(where: { $0["type"]?.string == "Ready" && $0["status"]?.string == "False" }) else {
             return nil
@@ -315,6 +320,13 @@ struct KarpenterNodePool {
             if !self.keepsTypes { machines = fitting }
         }
         return (most, left)
+    }
+
+    /// Only a hand-written file can have such a limit, because the API server refuses it.
+    private static func isMalformed(limit: JSONValue) -> Bool {
+        guard let text = limit.string else { return !limit.isNull && limit.integer == nil }
+        do { _ = try Quantity(parsing: text) } catch { return error.code != .tooLarge }
+        return false
     }
 
     private static func amount(_ value: JSONValue) -> Int64? {
