@@ -158,7 +158,7 @@ struct GuaranteeTests {
             configuration:
                 "{queue: {guarantees: {a: 16}}, pools: [{name: p, instanceTypes: [p4d.24xlarge], zones: [us-east-1a]}]}",
             atSeconds: 1000)
-        #expect(plan.table.contains("To buy"))
+        #expect(plan.table.contains("To buy") && plan.table.contains("more than 0.0 without new nodes"))
     }
 
     @Test(

@@ -58,7 +58,9 @@ extension PlanReport {
             columns.add("unusable", "\(gpus) on nodes where no pending pod fits")
         }
         if let packing { columns.add("packing", packing.text) }
-        if summary.pendingPods > 0, summary.demand.asked > 0 { columns.add("served", Self.served(summary.demand)) }
+        if summary.pendingPods > 0, summary.demand.asked > 0 {
+            columns.add("served", Self.served(summary.demand) + (self.purchases == nil ? "" : " without new nodes"))
+        }
         let leftOut = self.leftOut()
         if !leftOut.isEmpty { columns.add("not planned", leftOut.joined(separator: ", ")) }
         if summary.searchLimitReached {
