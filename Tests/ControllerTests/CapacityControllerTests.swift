@@ -124,6 +124,7 @@ struct CapacityControllerTests {
         claim.perhapsLost = [MachineID("i-5")]
         claim.succeeds = MachineID("i-0")
         claim.unrelatedMachines = []
+        claim.awaitsGPUs = true
         claim.labels = ["example.com/team": "a", "empty": ""]
         let text = LaunchClaimObject.json(claim, namespace: "default").text
         let document = try Array(text.utf8).withUnsafeBytes { try JSONDocument(parsing: $0) }
