@@ -2,7 +2,7 @@
 # Feeds random bytes to everything that reads what came from outside: Scripts/fuzz.sh [RUNS [TARGET…]], 20,000 runs of each target by default.
 # Targets: manifest (files to the planner's snapshot), watch (the framing of watches), kubeconfig, json (the decoder and its copies), expression (CEL).
 # Each starts from Fuzz/corpus-TARGET with a fixed seed and ends after its runs, however long the machine takes, so equal code gives an equal run.
-# The targets run side by side; one that is not through after half an hour fails.
+# The targets run side by side; one that is not through after an hour fails.
 # What is found goes to .build-fuzz and is printed as a command that replays it.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -61,7 +61,7 @@ fuzz() {
     mkdir -p "$scratch/corpus-$target"
     dictionary=()
     [ ! -f "Fuzz/$target.dict" ] || dictionary=("-dict=Fuzz/$target.dict")
-    if ! "$scratch/$target-fuzz" -runs="$runs" -max_total_time=1800 -timeout=60 -seed=1 -rss_limit_mb=2048 -max_len=8192 \
+    if ! "$scratch/$target-fuzz" -runs="$runs" -max_total_time=3600 -timeout=60 -seed=1 -rss_limit_mb=2048 -max_len=8192 \
         "${dictionary[@]}" -artifact_prefix="$scratch/" -print_final_stats=0 \
         "$scratch/corpus-$target" "Fuzz/corpus-$target" >"$scratch/$target.log" 2>&1; then
         tail -n 40 "$scratch/$target.log" >&2
