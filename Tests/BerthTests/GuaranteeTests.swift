@@ -109,20 +109,35 @@ struct GuaranteeTests {
         #expect(Self.plan(pods + [budget]).table.contains("out of their PodDisruptionBudget"))
     }
 
-    @Test("a budget on one member makes the gang's minimum fill the guarantee", arguments: [1, 2])
-    func budgetOnLauncher(minimum: Int) {
+    /// A gang whose launcher runs under a budget, and has no GPU.
+    ///
+    /// - Parameter nodes: Those of its workers.
+    private static func guardedGang(minimum: Int, on nodes: [String?]) -> [String] {
         let marks = "berth.dev/pod-group: g, berth.dev/min-member: '\(minimum)', berth.dev/may-be-stopped: 'true'"
-        let gang = [("launcher", 0), ("worker", 8)].map { role, gpus in
+        func member(_ name: String, gpus: Int, on node: String?) -> String {
             SmallPlan.object(
-                "v1/Pod", role, isExported: true,
-                metadata: "namespace: a, labels: {role: \(role)}, annotations: {\(marks)}",
-                "schedulerName: berth, nodeName: n1, \(SmallPlan.containers(gpus: gpus))")
+                "v1/Pod", name, isExported: true,
+                metadata: "namespace: a, labels: {role: \(name)}, annotations: {\(marks)}",
+                "schedulerName: berth, \(node.map { "nodeName: \($0)," } ?? "") \(SmallPlan.containers(gpus: gpus))")
         }
         let budget = SmallPlan.object(
             "policy/v1/PodDisruptionBudget", "launcher", metadata: "namespace: a",
             "maxUnavailable: 0, selector: {matchLabels: {role: launcher}}")
-        let plan = Self.plan(gang + [budget, Self.pod("more", in: "a")])
+        return [budget, member("launcher", gpus: 0, on: "n1")]
+            + nodes.enumerated().map { member("w\($0)", gpus: 8, on: $1) }
+    }
+
+    @Test("a budget on one member makes the gang's minimum fill the guarantee", arguments: [1, 2])
+    func budgetOnLauncher(minimum: Int) {
+        let plan = Self.plan(Self.guardedGang(minimum: minimum, on: ["n1"]) + [Self.pod("more", in: "a")])
         #expect(plan.pending == (minimum == 2 ? ["more"] : []), "\(plan.table)")
+    }
+
+    @Test("a running launcher does not let its gang borrow, but a lost worker is replaced")
+    func launcherFirst() {
+        #expect(Self.plan(Self.guardedGang(minimum: 3, on: [nil, nil])).table.contains("AboveGuarantee"))
+        #expect(Self.plan(Self.guardedGang(minimum: 2, on: [nil])).placed.count == 1)
+        #expect(Self.plan(Self.guardedGang(minimum: 3, on: ["n1", nil])).placed == ["w1": "n2"])
     }
 
     @Test("under a protected head, only optional workers borrow", arguments: [0, 1])

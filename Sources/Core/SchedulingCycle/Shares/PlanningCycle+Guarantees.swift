@@ -25,9 +25,12 @@ extension PlanningCycle {
     /// - Returns: The units that go on to the queue's order.
     mutating func servingGuarantees(_ units: ArraySlice<DemandUnit>) -> ArraySlice<DemandUnit> {
         guard !self.rules.policy.guarantees.isEmpty else { return units }
+        // A gang of which only a head or launcher runs has no GPUs yet, so it counts as new.
+        let begun: Set<DemandUnit.Subject> = Set(
+            units.filter { self.startedMembers(of: $0).contains(where: \.usesDevices) }.map(\.subject))
         // A gang that has lost members goes first in any case.
         let isResuming = { [rules = self.rules] (unit: DemandUnit) in
-            unit.isBegun && rules.cause(for: unit.ticket) == .lostMember
+            begun.contains(unit.subject) && rules.cause(for: unit.ticket) == .lostMember
         }
         let own = units.filter { $0.ticket.thousandths > 0 && !self.isForeign($0) }
         let resuming = own.filter(isResuming)
@@ -56,7 +59,8 @@ extension PlanningCycle {
                 return true
             }
         }
-        self.refuseLoans(to: own.filter { !$0.isBegun && !self.guarantees.served.contains($0.subject) }, shares)
+        self.refuseLoans(
+            to: own.filter { !begun.contains($0.subject) && !self.guarantees.served.contains($0.subject) }, shares)
         return units.filter {
             !self.guarantees.served.contains($0.subject) && self.guarantees.refused[$0.subject] == nil
         }[...]

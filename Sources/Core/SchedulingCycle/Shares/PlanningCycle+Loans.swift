@@ -99,15 +99,22 @@ extension PlanningCycle {
     ///
     /// - Parameter jobPodCounts: The other pods of each Job, which share its retries.
     func obstacleToRecall(of unit: DemandUnit, _ jobPodCounts: [ControllerKey: Int]) -> Protection? {
-        var pods = unit.pods.map { self.snapshot.pods[$0] }
+        var pods = unit.pods.map { self.snapshot.pods[$0] } + self.startedMembers(of: unit).filter { !$0.isTerminating }
         // Optional workers are taken back without their head.
         if pods.allSatisfy({ !$0.usesDevices || self.isOptionalWorker($0) }) { pods = pods.filter(\.usesDevices) }
         if pods.contains(where: self.hasBudget) { return .budget }
         guard pods.allSatisfy(\.yieldsToGuarantees) else { return .endsWork }
         let lacksRetries: Bool = Dictionary(grouping: pods, by: \.controller).contains { job, own in
-            own.contains { $0.lacksRetries(amongPodCount: own.count + jobPodCounts[job, default: 0]) }
+            let count: Int = max(own.count, own.count { $0.node == nil } + jobPodCounts[job, default: 0])
+            return own.contains { $0.lacksRetries(amongPodCount: count) }
         }
         return lacksRetries ? .retries : nil
+    }
+
+    /// The members that have a node, if the unit's gang is below its minimum.
+    func startedMembers(of unit: DemandUnit) -> [PodState] {
+        guard unit.isBegun, case .group(let top) = unit.subject else { return [] }
+        return self.state.groups.pods(below: top).map { self.snapshot.pods[$0] }.filter { $0.node != nil }
     }
 
     /// What the stoppable pods of the unit's Job hold. A pod for which the retries are too few makes them firm too.
