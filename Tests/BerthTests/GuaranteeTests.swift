@@ -140,6 +140,12 @@ struct GuaranteeTests {
         #expect(Self.plan(Self.guardedGang(minimum: 3, on: ["n1", nil])).placed == ["w1": "n2"])
     }
 
+    @Test("the member that protects a borrowing gang is named")
+    func protectingMember() {
+        let text = Self.explanation(beside: Self.guardedGang(minimum: 3, on: ["n1", "n2"]))
+        #expect(text.contains("a PodDisruptionBudget covers it") && text.contains("a/launcher"), "\(text)")
+    }
+
     @Test("under a protected head, only optional workers borrow", arguments: [0, 1])
     func protectedHead(minimum: Int) {
         func template(_ role: String, gpus: Int) -> String {

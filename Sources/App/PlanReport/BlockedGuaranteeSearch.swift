@@ -22,6 +22,8 @@ struct BlockedGuaranteeSearch {
 
     /// With guarantees, an owner is a namespace.
     private let shares: [String: GuaranteedShare]
+    /// For a borrower that is protected only by another member of its gang, that member.
+    private var protectors: [PodKey: PodKey] = [:]
     private var nodes: [Node]
 
     /// The blocked workloads by their position in `plan.queue`.
@@ -60,13 +62,38 @@ struct BlockedGuaranteeSearch {
         }
         let placed: [PodKey: NodeName] = Dictionary(plan.assignments.map { ($0.pod, $0.node) }) { $1 }
         let spentBudgets: [DisruptionBudget] = snapshot.budgets.filter { $0.disruptionsAllowed <= 0 }
+        let protected: [PodGroupKey: PodState] = Self.protectedMembers(in: snapshot, spentBudgets)
         for pod in snapshot.pods where pod.usesDevices && !pod.isTerminating && pod.standIn == nil {
             guard let index = (pod.node ?? placed[pod.key]).flatMap(snapshot.nodeIndex) else { continue }
             if self.shares[pod.key.namespace]?.borrowed ?? 0 > 0, !pod.isDaemonOrStaticPod {
-                self.nodes[index].borrowers.append((pod, Self.cause(protecting: pod, spentBudgets)))
+                var cause: BlockedGuarantee.Cause? = Self.cause(protecting: pod, spentBudgets)
+                if cause == nil, let member = pod.group.flatMap({ protected[$0] }) {
+                    cause = Self.cause(protecting: member, spentBudgets)
+                    self.protectors[pod.key] = member.key
+                }
+                self.nodes[index].borrowers.append((pod, cause))
             } else {
                 self.nodes[index].thousandths -= pod.cardThousandths
             }
+        }
+    }
+
+    /// For each group that cannot shrink, a protected member of its gang.
+    private static func protectedMembers(
+        in snapshot: ClusterSnapshot, _ spentBudgets: [DisruptionBudget]
+    ) -> [PodGroupKey: PodState] {
+        let hierarchy: GroupHierarchy = GroupHierarchy(snapshot.groups)
+        var counts: [PodGroupKey: Int] = [:]
+        var byGang: [PodGroupKey: PodState] = [:]
+        for pod in snapshot.pods where pod.node != nil && !pod.isTerminating {
+            guard let group = pod.group else { continue }
+            counts[group, default: 0] += 1
+            if Self.cause(protecting: pod, spentBudgets) != nil { byGang[hierarchy.gang(of: group)] = pod }
+        }
+        return snapshot.groups.reduce(into: [:]) { found, group in
+            guard !group.isEvictedSingly, group.isEvictedWhole || counts[group.key, default: 0] <= group.minMember
+            else { return }
+            found[group.key] = byGang[hierarchy.gang(of: group.key)]
         }
     }
 
@@ -74,7 +101,8 @@ struct BlockedGuaranteeSearch {
         if pod.isProtected { return .notPreemptible }
         if spentBudgets.contains(where: { $0.covers(pod) }) { return .budget }
         if pod.yieldsToGuarantees { return nil }
-        return pod.refusesDisruption ? .doNotDisrupt : pod.stopCost.kind == .ends ? .endsWork : .deadline
+        if pod.refusesDisruption { return .doNotDisrupt }
+        return pod.stopCost.hasJobDeadline && pod.stopCost.kind != .ends ? .deadline : .endsWork
     }
 
     /// Names the owner and cause that have the most pods in the way. Ties go by the order of the nodes.
@@ -97,6 +125,7 @@ struct BlockedGuaranteeSearch {
             let borrower = self.shares[most[0].pod.key.namespace]
         else { return nil }
         return BlockedGuarantee(
-            owner: demand.owner, borrower: borrower, cause: most[0].cause, pods: most.map(\.pod.key).sorted())
+            owner: demand.owner, borrower: borrower, cause: most[0].cause,
+            pods: Set(most.map { self.protectors[$0.pod.key] ?? $0.pod.key }).sorted())
     }
 }
