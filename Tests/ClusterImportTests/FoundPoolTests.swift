@@ -224,6 +224,7 @@ struct FoundPoolTests {
             ("weight: 5", "replicas: 2", "fixed number of nodes"),
             ("nvidia.com/gpu: \"40\"", "nvidia.com/gpu: \"8\"", "limits are reached"),
             ("nvidia.com/gpu: \"40\"", "nvidia.com/gpu: sixteen", "limit on nvidia.com/gpu is not a quantity"),
+            ("nvidia.com/gpu: \"40\"", "nvidia.com/gpu: null", "is not a quantity"),
             (
                 "status: {",
                 "status: {conditions: [{type: NodeClassReady, status: 'False'}, {type: Ready, status: 'False'}], ",

@@ -26,7 +26,8 @@ struct KarpenterNodePool {
     private static func closure(_ object: ManifestObject) -> String? {
         if object.isBeingDeleted { return "it is being deleted" }
         if object.value["spec"]?["replicas"]?.integer != nil { return "it has a fixed number of nodes (spec.replicas)" }
-        if let limits = object.value["spec"]?["limits"], limits.isObject {
+        if let limits = object.value["spec"]?["limits"], !limits.isNull {
+            guard limits.isObject else { return "its limits are not a map of resources to quantities" }
             for (key, value) in limits.members where Self.isMalformed(limit: value) {
                 return "its limit on \(key) is not a quantity"
             }
@@ -324,7 +325,7 @@ struct KarpenterNodePool {
 
     /// Only a hand-written file can have such a limit, because the API server refuses it.
     private static func isMalformed(limit: JSONValue) -> Bool {
-        guard let text = limit.string else { return !limit.isNull && limit.integer == nil }
+        guard let text = limit.string else { return limit.integer == nil }
         do { _ = try Quantity(parsing: text) } catch { return error.code != .tooLarge }
         return false
     }
