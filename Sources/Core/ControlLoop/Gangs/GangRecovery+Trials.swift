@@ -78,7 +78,8 @@ extension GangRecovery {
     ) -> [PodKey]? {
         // A gang with a reservation would reserve its nodes again, so only its own start counts.
         let reservation = plan.queueReservations.first { $0.group == gang && $0.standIn == nil }
-        let waiting = Set(reservation?.places.map(\.pod) ?? plan.pending.map(\.pod))
+        let waiting = Set(
+            reservation?.places.map(\.pod) ?? plan.pending.filter { $0.reason != .aboveGuarantee }.map(\.pod))
         guard !members.isEmpty, !waiting.isEmpty else { return nil }
         let since = self.partialGangs.holds[gang]?.sinceMillis ?? view.now
         let bought = reservation == nil || view.now >= since + view.configuration.joinMillis ? view.boughtNodes : []
