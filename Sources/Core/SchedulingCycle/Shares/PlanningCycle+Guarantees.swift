@@ -39,8 +39,8 @@ extension PlanningCycle {
         let reserved = Set(own.flatMap(self.reservedNodes))
         let unreserved = reserved.isEmpty ? nil : NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
         var shares = self.sharesAfterPreemption()
-        // Those that have victims already keep their place.
-        for stage in [own.filter(\.isNominated), own.filter { !$0.isNominated }] {
+        // Those that have victims or running members already keep their place.
+        for stage in [own.filter { $0.isNominated || $0.isBegun }, own.filter { !$0.isNominated && !$0.isBegun }] {
             let before = shares
             before.offer(stage.filter { !isResuming($0) }) { unit in
                 let (placedCount, holdCount) = (self.placedPods.count, self.holds.all.count)

@@ -130,11 +130,14 @@ extension PlanningCycle {
 
     /// Whether the unit could borrow before it lost retries. It may borrow for its last tries, or it might never start.
     private func isFormerBorrower(_ unit: DemandUnit, _ jobPodCounts: [ControllerKey: Int]) -> Bool {
-        let pods = unit.pods.map { self.snapshot.pods[$0] }
-        return pods.allSatisfy { pod in
-            pod.jobRetries?.spentCount ?? 0 > 0 && !pod.refusesDisruption && !pod.stopCost.hasJobDeadline
-                && !self.hasBudget(pod)
-                && !pod.lacksRetries(amongPodCount: jobPodCounts[pod.controller, default: 0], countsLost: true)
+        let pending: [PodState] = unit.pods.map { self.snapshot.pods[$0] }
+        let started: [PodState] = self.startedMembers(of: unit).filter { !$0.isTerminating }
+        func hasLostRetries(_ pod: PodState) -> Bool { pod.jobRetries?.spentCount ?? 0 > 0 }
+        guard pending.allSatisfy(hasLostRetries) || started.contains(where: hasLostRetries) else { return false }
+        return (pending + started).allSatisfy { pod in
+            !pod.refusesDisruption && !pod.stopCost.hasJobDeadline && !self.hasBudget(pod)
+                && (hasLostRetries(pod) || pod.stopCost.hasConsent || pod.stopCost.ownCause.kind != .ends)
+                && !pod.lacksRetries(amongPodCount: jobPodCounts[pod.controller, default: 1], countsLost: true)
         }
     }
 
