@@ -91,8 +91,10 @@ extension PlanningCycle {
             : "annotate its pods with \(StopCost.consentKey): \"true\""
         let detail =
             "Berth may not stop this work, so it borrows no other team's guarantee; \(wait); to borrow, \(remedy)"
+        // Some members may have taken the nodes that were held for them.
+        let waiting: [Int] = unit.pods.filter { self.state.node(of: $0) == nil }
         self.explainer.note(
-            unit.pods, Diagnosis.Explanation(reason: .aboveGuarantee, evidence: Evidence(detail: detail)))
+            waiting, Diagnosis.Explanation(reason: .aboveGuarantee, evidence: Evidence(detail: detail)))
     }
 
     /// Why Berth could not take a borrowed guarantee back from the unit; nil if it could.
