@@ -23,6 +23,8 @@ extension ChaosWorld {
             }
         case .podGone(let key, let uid):
             self.stuckPods.remove(key)
+            // A real DaemonSet pod is nominated meanwhile, so no other pod gets the room first.
+            if let node = self.victimsOfDaemons.removeValue(forKey: key) { self.after(0...0, .runDaemons(node)) }
             if let node = SimulatedDaemonSet.node(of: key) { return self.after(200...4000, .runDaemons(node)) }
             if self.deviceAllocator != nil { self.after(20...3000, .freeDeviceClaims(uid: uid)) }
             for index in self.workloads.indices where self.workloads[index].owns(key) {

@@ -103,6 +103,8 @@ struct ChaosWorld {
     var neighbour: SimulatedNeighbour?
     var workloads: [SimulatedWorkload] = []
     var daemonSets: [SimulatedDaemonSet] = []
+    /// The pods that are evicted for DaemonSet pods, with their nodes.
+    var victimsOfDaemons: [PodKey: NodeName] = [:]
     /// The original hardware of the nodes that are not bought.
     var hardware: [NodeName: Hardware] = [:]
     var auditor = Auditor()

@@ -141,6 +141,7 @@ extension ChaosWorld {
                 guard let victim else { return }
                 self.count("eviction for a DaemonSet pod")
                 self.note("\(victim.key) is evicted for \(daemon.key)")
+                self.victimsOfDaemons[victim.key] = name
                 _ = self.store.delete(victim.key, uid: victim.observed.uid)
             }
             return self.after(500...3000, .runDaemons(name))
