@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Finds the pods that a take-back cannot evict because of other objects: a disruption budget, their Job, or their gang.
+/// Finds the pods that a take-back cannot evict, because they or other members of their gang are protected.
 struct FirmPods {
     let pods: [PodState]
     let budgets: [DisruptionBudget]

@@ -25,12 +25,12 @@ extension PlanningCycle {
     /// - Returns: The units that go on to the queue's order.
     mutating func servingGuarantees(_ units: ArraySlice<DemandUnit>) -> ArraySlice<DemandUnit> {
         guard !self.rules.policy.guarantees.isEmpty else { return units }
-        // A gang of which only a head or launcher runs has no GPUs yet, so it counts as new.
-        let begun: Set<DemandUnit.Subject> = Set(
-            units.filter { self.startedMembers(of: $0).contains(where: \.usesDevices) }.map(\.subject))
+        // A gang of which only a head or launcher runs holds no GPUs, so it counts as new.
+        let holders: Set<DemandUnit.Subject> = Set(
+            units.filter { self.membersBelowMinimum(of: $0).contains(where: \.usesDevices) }.map(\.subject))
         // A gang that has lost members goes first in any case.
         let isResuming = { [rules = self.rules] (unit: DemandUnit) in
-            begun.contains(unit.subject) && rules.cause(for: unit.ticket) == .lostMember
+            holders.contains(unit.subject) && rules.cause(for: unit.ticket) == .lostMember
         }
         let own = units.filter { $0.ticket.thousandths > 0 && !self.isForeign($0) }
         let resuming = own.filter(isResuming)
@@ -60,7 +60,7 @@ extension PlanningCycle {
             }
         }
         self.refuseLoans(
-            to: own.filter { !begun.contains($0.subject) && !self.guarantees.served.contains($0.subject) }, shares)
+            to: own.filter { !holders.contains($0.subject) && !self.guarantees.served.contains($0.subject) }, shares)
         return units.filter {
             !self.guarantees.served.contains($0.subject) && self.guarantees.refused[$0.subject] == nil
         }[...]

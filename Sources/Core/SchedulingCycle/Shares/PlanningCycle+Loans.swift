@@ -101,7 +101,8 @@ extension PlanningCycle {
     ///
     /// - Parameter jobPodCounts: The other pods of each Job, which share its retries.
     func obstacleToRecall(of unit: DemandUnit, _ jobPodCounts: [ControllerKey: Int]) -> Protection? {
-        var pods = unit.pods.map { self.snapshot.pods[$0] } + self.startedMembers(of: unit).filter { !$0.isTerminating }
+        var pods =
+            unit.pods.map { self.snapshot.pods[$0] } + self.membersBelowMinimum(of: unit).filter { !$0.isTerminating }
         // Optional workers are taken back without their head.
         if pods.allSatisfy({ !$0.usesDevices || self.isOptionalWorker($0) }) { pods = pods.filter(\.usesDevices) }
         if pods.contains(where: self.hasBudget) { return .budget }
@@ -114,7 +115,7 @@ extension PlanningCycle {
     }
 
     /// The members that have a node, if the unit's gang is below its minimum.
-    func startedMembers(of unit: DemandUnit) -> [PodState] {
+    func membersBelowMinimum(of unit: DemandUnit) -> [PodState] {
         guard unit.isBegun, case .group(let top) = unit.subject else { return [] }
         return self.state.groups.pods(below: top).map { self.snapshot.pods[$0] }.filter { $0.node != nil }
     }
@@ -133,7 +134,7 @@ extension PlanningCycle {
     /// Whether the unit could borrow before it lost retries. It may borrow for its last tries, or it might never start.
     private func isFormerBorrower(_ unit: DemandUnit, _ jobPodCounts: [ControllerKey: Int]) -> Bool {
         let pending: [PodState] = unit.pods.map { self.snapshot.pods[$0] }
-        let started: [PodState] = self.startedMembers(of: unit).filter { !$0.isTerminating }
+        let started: [PodState] = self.membersBelowMinimum(of: unit).filter { !$0.isTerminating }
         func hasLostRetries(_ pod: PodState) -> Bool { pod.jobRetries?.spentCount ?? 0 > 0 }
         guard pending.allSatisfy(hasLostRetries) || started.contains(where: hasLostRetries) else { return false }
         return (pending + started).allSatisfy { pod in
