@@ -125,6 +125,7 @@ extension ControlLoop {
         self.health.podRemoved(pod.state, from: self.cluster, self.now)
         self.kept.noteChange(of: key)
         self.decisions.podRemoved(key)
+        self.evictions.podEnded(pod, self.now)
         self.recovery.podRemoved(key)
         self.preemptions.forget(key)
         self.purchasesFirst.forget(key)

@@ -8,11 +8,13 @@ extension PodLocations {
     /// A ledger that has counted the evictions in progress. Otherwise each cycle would spend the same allowance again, until
     /// the watch shows the evictions. Replicas that wait for their turn are not counted.
     ///
+    /// - Parameter ended: See `EndedJobPods`.
     /// - Complexity: Linear in the budgets, and in the pods that are leaving.
-    func ledger(besides excluded: Eviction = [:]) -> EvictionLedger {
+    func ledger(besides excluded: Eviction = [:], after ended: [PodState] = []) -> EvictionLedger {
         let pods = self.pods
         var ledger = EvictionLedger(
-            budgets: self.budgets, terminating: self.cluster.terminations.since.keys.compactMap { pods[$0]?.state },
+            budgets: self.budgets,
+            terminating: self.cluster.terminations.since.keys.compactMap { pods[$0]?.state } + ended,
             minRunSeconds: self.configuration.planner.queue.minRunSeconds,
             atSeconds: self.configuration.wallTime(at: self.now).seconds)
         let going = self.decisions.evictions.keys.filter { excluded[$0] == nil && !self.turns.pods.contains($0) }

@@ -73,12 +73,18 @@ struct GangRecovery: Sendable {
                 for key in members where reasons[key] == nil { reasons[key] = reason }
                 let hierarchy = GroupHierarchy(snapshot.groups)
                 let groups = snapshot.groups.map(\.key).filter { hierarchy.gang(of: $0) == group }
-                return [.evict(reasons, groups: groups, waiting: waiting)]
+                let own: Eviction = reasons.filter { view.pods[$0.key]?.state.group.map(groups.contains) == true }
+                return [.evict(own, groups: groups, waiting: waiting)]
+                    + Self.singleEvictions(reasons.filter { own[$0.key] == nil })
             } else {
                 self.partialGangs.leave(group, isFutile: true)
             }
         }
-        return reasons.sorted { $0.key < $1.key }.map { .evict([$0.key: $0.value], groups: [], waiting: []) }
+        return Self.singleEvictions(reasons)
+    }
+
+    private static func singleEvictions(_ reasons: [PodKey: EvictionReason]) -> [Proposal] {
+        reasons.sorted { $0.key < $1.key }.map { .evict([$0.key: $0.value], groups: [], waiting: []) }
     }
 
     // MARK: Pins
