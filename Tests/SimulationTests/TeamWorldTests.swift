@@ -35,6 +35,19 @@ struct TeamWorldTests {
         #expect(finding == "replica ml/chat is evicted, although only the jobs of ml borrow")
     }
 
+    @Test("the auditor wants a protected gang to shrink before a replica is evicted", arguments: [1, 2])
+    func extraMemberFirst(minimum: Int) {
+        var (policy, reclaims) = (QueuePolicy.standard, Reclaims())
+        policy.guarantees = ["ml": 8]
+        let replica = PodState.replica("chat", gpus: 4, on: "n1")
+        let gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: minimum)
+        var members = ["g-0", "g-1"].map { PodState.gpu($0, count: 4, on: "n2", group: "g") }
+        members[0].refusesDisruption = true
+        let finding = reclaims.note(
+            replica, for: .gpu("other", count: 4), among: [replica] + members, policy, groups: [gang.key: gang])
+        #expect((finding != nil) == (minimum == 1))
+    }
+
     /// Three nodes, of which one is guaranteed to team a. Nothing is bought.
     private static func company(breaking rule: BrokenRule?) -> ChaosWorld {
         var world = ChaosWorld(calmWith: .cloud, breaking: rule, isCompany: true)

@@ -17,7 +17,7 @@ struct Reclaims {
     /// - Returns: What is wrong with this eviction.
     mutating func note(
         _ victim: PodState, for claimant: PodState, among holders: [PodState], _ policy: QueuePolicy,
-        budgets: [DisruptionBudget] = []
+        budgets: [DisruptionBudget] = [], groups: [PodGroupKey: PodGroup] = [:]
     ) -> String? {
         let (loser, winner) = (policy.owner(of: victim), policy.owner(of: claimant))
         let held = holders.filter { policy.owner(of: $0) == loser }.reduce(0) { $0 + $1.cardThousandths }
@@ -26,7 +26,8 @@ struct Reclaims {
         }
         let first = holders.filter { policy.owner(of: $0) == loser && $0.fillsGuaranteeFirst(among: holders, budgets) }
         if victim.replica != nil, !victim.stopCost.hasConsent,
-            first.cardThousandths <= 1000 * policy.guarantees[loser, default: 0]
+            first.withoutExtraMembers(of: groups, budgets).cardThousandths <= 1000
+                * policy.guarantees[loser, default: 0]
         {
             return "replica \(victim.key) is evicted, although only the jobs of \(loser) borrow"
         }
@@ -49,8 +50,7 @@ extension Auditor {
             }
             let fault = self.reclaims.note(
                 victim.state, for: claimant.state, among: holders.map(\.state),
-                replica.loop.configuration.planner.queue, budgets: replica.view.budgets
-            )
+                replica.loop.configuration.planner.queue, budgets: replica.view.budgets, groups: replica.view.groups)
             if let fault { self.report("\(fault), at \(now)") }
         }
     }
@@ -80,6 +80,18 @@ extension Auditor {
 
 extension [PodState] {
     fileprivate var cardThousandths: Int { self.reduce(0) { $0 + $1.cardThousandths } }
+
+    /// Leaves out the unprotected members of jobs that their gang can do without.
+    fileprivate func withoutExtraMembers(
+        of groups: [PodGroupKey: PodGroup], _ budgets: [DisruptionBudget]
+    ) -> [PodState] {
+        Dictionary(grouping: self, by: \.group).flatMap { key, members -> [PodState] in
+            guard let gang = key.flatMap({ groups[$0] }), !gang.isEvictedWhole else { return members }
+            var members: [PodState] = members
+            let keptCount: Int = members.partition { $0.replica == nil && !$0.isProtected(among: self, budgets) }
+            return Array(members.prefix(Swift.max(keptCount, gang.minMember)))
+        }
+    }
 }
 
 extension PodState {
@@ -89,7 +101,7 @@ extension PodState {
         return ([self] + peers).contains { $0.isProtected(among: pods, budgets) }
     }
 
-    private func isProtected(among pods: [PodState], _ budgets: [DisruptionBudget]) -> Bool {
+    fileprivate func isProtected(among pods: [PodState], _ budgets: [DisruptionBudget]) -> Bool {
         if budgets.contains(where: { $0.covers(self) }) { return true }
         let count: Int = pods.count { $0.controller == self.controller }
         let lacksRetries: Bool = self.jobRetries?.evictionsLeft ?? .max < count + (self.group == nil ? 1 : count)
