@@ -102,7 +102,13 @@ extension Auditor {
     private func keptFinding(
         _ pool: NodePool, _ living: [SimulatedCloud.Instance], _ world: ChaosWorld
     ) -> String? {
-        let empty = living.filter { world.store.workPods(on: NodeName($0.id.rawValue)).isEmpty }
+        // A pod that cannot be replaced waits for the node to which it is pinned, and `checkDeletion` protects that node.
+        let awaited: [NodeName] = world.store.podsByKey.filter { $0.state.node == nil && self.endsJob([$0.state]) }
+            .compactMap(\.observed.pinnedNode)
+        let empty = living.filter { machine in
+            let name: NodeName = NodeName(machine.id.rawValue)
+            return world.store.workPods(on: name).isEmpty && !awaited.contains(name)
+        }
         // A machine that is leaving does not count towards the minimum, even while pods finish on it.
         let leaving = Set(world.store.claims.values.flatMap(\.machines).filter { $0.phase == .leaving }.map(\.id))
         let used = Set(living.map(\.id)).subtracting(empty.map(\.id)).subtracting(leaving)
