@@ -36,6 +36,7 @@ struct ChaosTests {
             (1_798_809_000_196, "a take-back counted pods that were not released yet"),
             (1_798_809_000_125, "a budget covered one member of a gang, and the auditor wanted the others to borrow"),
             (1_798_825_986_070, "members that had taken their held nodes were also refused a loan"),
+            (1_798_838_905_160, "an overdue gang that no node suited kept its team's guarantee"),
             (65, "one preemptor shrank a gang and another took the rest, although the first eviction was refused"),
             (558, "a pod was moved although its new node had gone during the notice"),
             (2_809, "two workloads whose replacement did not fit woke each other for ever"),

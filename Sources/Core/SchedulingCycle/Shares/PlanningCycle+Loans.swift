@@ -19,6 +19,14 @@ extension PlanningCycle {
         let (pools, present) = (self.configuration.buyableDevices, self.state.cardCount())
         let fixed: Int = pools.isEmpty ? present : self.state.cardCount { $0.labels[NodePool.label] == nil }
         var totals: [PodDemand: Int] = [:]
+        let nodes: [NodeState] = pools.flatMap(\.templates) + self.snapshot.nodes
+        var suited: [PodDemand: Bool] = [:]
+        func suitsSomeNode(_ pod: PodState) -> Bool {
+            let demand: PodDemand = PodDemand(pod)
+            let suits: Bool = suited[demand] ?? (pod.usesDevices && nodes.contains(where: pod.couldUseDevices))
+            suited[demand] = suits
+            return suits
+        }
         var (shares, refusals) = (self.countingFirmPods(in: before), RefusedWorkloads())
         before.offerNominatedFirst(units.filter { obstacles[$0.subject] != nil }) { unit in
             let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
@@ -45,8 +53,9 @@ extension PlanningCycle {
                 return false
             }
             // A workload that can get no room must not keep the others waiting.
+            let mayMakeRoom: Bool = self.rules.goesFirst(unit.ticket) || self.mayPreemptNow(unit)
             guard
-                unit.isNominated || self.rules.goesFirst(unit.ticket) || self.mayPreemptNow(unit)
+                unit.isNominated || mayMakeRoom && members.contains(where: suitsSomeNode)
                     || refusals.attempt(unit, in: &self.state, { PreemptionSearch.fits(unit.subject, on: &$0) })
             else { return false }
             shares.add(size, to: owner, isFirm: true)
