@@ -319,7 +319,9 @@ struct Evictions: Sendable {
         let gang = self.numberByPod[key].flatMap { self.called[$0] }
         let rest = gang?.pods.filter { view.decisions.evictions[$0.key] != nil } ?? [key: reason]
         if let gang, gang.hasLostMember, view.now < gang.end, !view.gangRuns(of: pod.state, keeping: rest) {
-            return cause.respects.contains(.retries) && self.mayFailJob(pod.state, among: rest, view) ? .later : .now
+            let hasConsent: Bool = cause == .guarantee && pod.state.stopCost.hasConsent
+            let sparesJob: Bool = cause.respects.contains(.retries) && !hasConsent
+            return sparesJob && self.mayFailJob(pod.state, among: rest, view) ? .later : .now
         }
         if isWanted, cause == .reclaimedNode { return .now }
         if isWanted, Self.isStillAllowed(rest, view) { return self.isInDoubt(rest, view) ? .later : .now }
