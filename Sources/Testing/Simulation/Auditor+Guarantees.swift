@@ -21,13 +21,13 @@ struct Reclaims {
     ) -> String? {
         let (loser, winner) = (policy.owner(of: victim), policy.owner(of: claimant))
         let held = holders.filter { policy.owner(of: $0) == loser }.reduce(0) { $0 + $1.cardThousandths }
-        guard held > 1000 * policy.guarantees[loser, default: 0] else {
+        let guaranteed: Int = 1000 * policy.guarantees[loser, default: 0]
+        guard held > guaranteed else {
             return "\(victim.key) is evicted within the guarantee of \(loser)"
         }
         let first = holders.filter { policy.owner(of: $0) == loser && $0.fillsGuaranteeFirst(among: holders, budgets) }
         if victim.replica != nil, !victim.stopCost.hasConsent,
-            first.withoutExtraMembers(of: groups, budgets).cardThousandths <= 1000
-                * policy.guarantees[loser, default: 0]
+            first.withoutExtraMembers(of: groups, budgets).cardThousandths <= guaranteed
         {
             return "replica \(victim.key) is evicted, although only the jobs of \(loser) borrow"
         }
