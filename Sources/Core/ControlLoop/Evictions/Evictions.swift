@@ -361,8 +361,8 @@ struct Evictions: Sendable {
         return !Self.admit(eviction, &ledger, view)
     }
 
-    /// For a gang that is partly evicted. Its Job has probably counted the terminating members, so they count only
-    /// beside this one pod.
+    /// Whether the Job of a partly evicted gang lacks the retries for this pod and the terminating members, or for all
+    /// remaining members. The two are not added, because the Job has probably counted the terminating ones.
     private func mayFailJob(_ pod: PodState, among rest: Eviction, _ view: ClusterView) -> Bool {
         let ended: [PodState] = self.ended.pods(at: view.now)
         let peers: [PodState] = rest.keys.compactMap { view.pods[$0]?.state }.filter {
