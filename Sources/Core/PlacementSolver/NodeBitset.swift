@@ -19,6 +19,19 @@ public struct NodeBitset: Hashable, Sendable {
         for index in 0..<capacity where isMember(index) { self.insert(index) }
     }
 
+    package init(capacity: Int, members: [Int]) {
+        self.init(capacity: capacity)
+        for index in members { self.insert(index) }
+    }
+
+    /// Ascending.
+    package var members: [Int] {
+        var members: [Int] = []
+        members.reserveCapacity(self.count)
+        self.forEach { members.append($0) }
+        return members
+    }
+
     public var isEmpty: Bool { self.summary.allSatisfy { $0 == 0 } }
 
     public var count: Int { self.words.reduce(0) { $0 + $1.nonzeroBitCount } }

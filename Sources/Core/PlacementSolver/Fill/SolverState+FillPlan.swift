@@ -23,7 +23,9 @@ extension SolverState {
     }
 
     /// Removes the plan. `bestNode` then packs one pod at a time.
-    public mutating func forgetFillPlan() { self.fillPlan = .none }
+    public mutating func forgetFillPlan() {
+        if self.hasFillPlan { self.fillPlan = .none }
+    }
 
     /// Whether places are reserved for expected pods.
     public var hasFillPlan: Bool { !self.fillPlan.isNone }

@@ -34,9 +34,7 @@ extension CountableLeaf {
         if state.classes.shapes[self.shape].isBoundedByCount { return self.alignedCapacity(in: nodes, &state) }
         if state.classes.rules[self.shape].claimsDevices { return self.claimCapacity(in: nodes, &state) }
         var capacity = [Int32](repeating: 0, count: state.nodeCount)
-        var list: [Int] = []
-        nodes.forEach { list.append($0) }
-        for node in list { capacity[node] = Int32(self.countByTrial(on: node, &state)) }
+        for node in nodes.members { capacity[node] = Int32(self.countByTrial(on: node, &state)) }
         return capacity
     }
 

@@ -157,7 +157,9 @@ struct ClusterTables: Sendable {
         adding added: [ResourceAmounts], removing removed: [Int], in snapshot: ClusterSnapshot
     ) -> Bool {
         let pods = snapshot.pods
-        guard added.allSatisfy({ $0.entries.allSatisfy { self.row(of: $0.name) != nil } }) else { return false }
+        for requests in added {
+            for entry in requests.entries where self.row(of: entry.name) == nil { return false }
+        }
         var counts = self.requestCounts ?? [Int](repeating: 0, count: self.rowCount)
         if self.requestCounts == nil { for pod in pods.indices { self.count(pods[pod].requests, 1, in: &counts) } }
         for requests in added { self.count(requests, 1, in: &counts) }
@@ -165,7 +167,10 @@ struct ClusterTables: Sendable {
         self.requestCounts = counts
         guard snapshot.hasFixedSlots else { return counts.indices.allSatisfy(self.isRequested) }
         // These rows change the order of the nodes, or their amounts.
-        return ([self.levelRow] + self.replacedResources.compactMap(self.row)).allSatisfy(self.isRequested)
+        for resource in self.replacedResources {
+            if let row = self.row(of: resource), !self.isRequested(row: row) { return false }
+        }
+        return self.isRequested(row: self.levelRow)
     }
 
     private func count(_ requests: ResourceAmounts, _ delta: Int, in counts: inout [Int]) {

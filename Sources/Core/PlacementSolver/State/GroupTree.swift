@@ -28,11 +28,13 @@ public struct GroupTree: Sendable {
     /// Whether any group with subgroups has its own minimum for the total number of pods.
     public var hasPodMinimums: Bool { self.podMinimumCount > 0 }
 
+    var hasExclusiveGroups: Bool { !self.exclusive.isEmpty }
+
     /// The groups that need exclusive domains, in key order.
     var exclusiveGroups: [Int] { self.inKeyOrder(self.exclusive) }
 
     private func inKeyOrder(_ groups: some Sequence<Int>) -> [Int] {
-        groups.sorted { self.groups[$0].key < self.groups[$1].key }
+        groups.sorted { [all = self.groups] in all[$0].key < all[$1].key }
     }
 
     package func top(of group: Int) -> Int {
@@ -86,6 +88,7 @@ public struct GroupTree: Sendable {
         self.parentByGroup.resize(to: self.groups.count, with: -1)
         self.childrenByGroup.resize(to: self.groups.count, with: [])
         self.membersByGroup.resize(to: self.groups.count, with: [])
+        guard !groups.isEmpty else { return }
         let groups = self.inKeyOrder(groups)
         let hierarchy = GroupHierarchy(groups.map { snapshot.groups[$0] })
         for (position, group) in groups.enumerated() {
@@ -113,7 +116,14 @@ public struct GroupTree: Sendable {
             (self.leafByPod[pod], self.topGroupByPod[pod]) = (leaf, self.top(of: leaf))
             if leaf < 0 { self.strayPods.insert(pod) } else { self.membersByGroup[leaf].append(pod) }
         }
-        for leaf in joined where leaf >= 0 { self.membersByGroup[leaf].sort(by: snapshot.precedesInRing) }
+        for leaf in joined where leaf >= 0 { Self.sortInRing(&self.membersByGroup[leaf], snapshot) }
+    }
+
+    /// Most members are in order already, and a sort would copy the snapshot.
+    private static func sortInRing(_ members: inout [Int], _ snapshot: ClusterSnapshot) {
+        for next in members.indices.dropFirst() where snapshot.precedesInRing(members[next], members[next - 1]) {
+            return members.sort(by: snapshot.precedesInRing)
+        }
     }
 
     private mutating func leave(_ pods: [Int]) {
@@ -154,6 +164,12 @@ public struct GroupTree: Sendable {
 
     /// The group and all groups below it, parents before their children.
     package func subtree(of group: Int) -> [Int] {
-        [group] + self.childrenByGroup[group].flatMap { self.subtree(of: $0) }
+        var subtree: [Int] = []
+        subtree.reserveCapacity(1 + self.childrenByGroup[group].count)
+        subtree.append(group)
+        for child in self.childrenByGroup[group] {
+            if self.childrenByGroup[child].isEmpty { subtree.append(child) } else { subtree += self.subtree(of: child) }
+        }
+        return subtree
     }
 }

@@ -22,24 +22,15 @@ struct NodeKinds: Sendable {
         let inventory: ObjectIdentifier?
 
         init(_ node: NodeState) {
+            let health: HealthFacts = node.healthFacts
             self.taints = node.taints
-            self.reports = node.healthFacts.reports
+            self.reports = health.reports
             self.isOnProbation = node.isOnProbation
-            self.pauses = node.healthFacts.pauses
+            self.pauses = health.pauses
             self.hasNUMAPolicy = node.numa != nil
             self.pools = node.devicePools
             self.inventory = node.claimableDevices.map(ObjectIdentifier.init)
         }
-    }
-
-    /// Takes the array and an index, because passing the nodes themselves would copy them.
-    private static func isLikePrevious(_ node: Int, in nodes: [NodeState]) -> Bool {
-        nodes[node].taints == nodes[node - 1].taints && nodes[node].devicePools == nodes[node - 1].devicePools
-            && nodes[node].claimableDevices === nodes[node - 1].claimableDevices
-            && nodes[node].healthFacts.reports == nodes[node - 1].healthFacts.reports
-            && nodes[node].isOnProbation == nodes[node - 1].isOnProbation
-            && nodes[node].healthFacts.pauses == nodes[node - 1].healthFacts.pauses
-            && (nodes[node].numa == nil) == (nodes[node - 1].numa == nil)
     }
 
     /// - Complexity: O(*n*). A node is hashed only if it differs from the previous one.
@@ -48,12 +39,15 @@ struct NodeKinds: Sendable {
         self.kindByNode.reserveCapacity(nodes.count)
         self.examples = []
         self.numbers = [:]
+        var previous: Key?
         for index in nodes.indices {
-            if index > 0, Self.isLikePrevious(index, in: nodes) {
+            let key: Key = Key(nodes[index])
+            if let previous, key == previous {
                 self.kindByNode.append(self.kindByNode[index - 1])
                 self.nodeCounts[Int(self.kindByNode[index])] += 1
             } else {
                 self.kindByNode.append(self.add(nodes[index]))
+                previous = key
             }
         }
     }

@@ -1,6 +1,14 @@
 /// A set of pod indexes that grows as needed.
-struct PodBitset: Sendable {
+package struct PodBitset: Sendable {
     private var words: [UInt64] = []
+
+    package init(_ pods: [Int] = []) {
+        for pod in pods { self.insert(pod) }
+    }
+
+    package func contains(_ pod: Int) -> Bool {
+        pod >> 6 < self.words.count && self.words[pod >> 6] & (1 << (pod & 63)) != 0
+    }
 
     @inline(__always)
     mutating func insert(_ pod: Int) {
@@ -16,6 +24,7 @@ struct PodBitset: Sendable {
     /// Ascending.
     var members: [Int] {
         var members: [Int] = []
+        members.reserveCapacity(self.words.reduce(0) { $0 + $1.nonzeroBitCount })
         for index in self.words.indices {
             var word = self.words[index]
             while word != 0 {

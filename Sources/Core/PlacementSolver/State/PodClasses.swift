@@ -74,6 +74,7 @@ struct PodClasses: Sendable {
 
     /// Forgets all classes.
     mutating func removeAll(podCount: Int) {
+        guard !self.shapes.isEmpty else { return self.classByPod.resize(to: podCount, with: -1) }
         var classByPod = exchange(&self.classByPod, with: [])
         for pod in self.classifiedPods { classByPod[Int(pod)] = -1 }
         classByPod.resize(to: podCount, with: -1)

@@ -84,6 +84,7 @@ struct PodCounters: Sendable {
 
     /// Removes all counters but those of held terms. The other updates need that.
     mutating func removeCountersOfClasses() {
+        guard !self.counters.isEmpty || !self.countersByPod.isEmpty else { return }
         while self.counters.count > self.holdingCounters.count {
             self.countSelections(of: self.counters.removeLast().subject, -1)
         }

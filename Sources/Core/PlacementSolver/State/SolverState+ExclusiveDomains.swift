@@ -3,6 +3,7 @@ package import SchedulingModel
 extension SolverState {
     /// Reserves the domains of placed members for every group of the subtree that needs exclusive domains.
     mutating func claimExclusive(_ top: Int) {
+        guard self.groups.hasExclusiveGroups else { return }
         for group in self.groups.subtree(of: top) { self.claimOwnDomains(group) }
     }
 
@@ -35,6 +36,7 @@ extension SolverState {
 
     /// The axes on which the pod's group, or a group above it, needs a domain for itself.
     package func exclusiveAxes(of pod: Int) -> [TopologyAxis] {
+        guard self.groups.hasExclusiveGroups else { return [] }
         var (axes, group) = ([TopologyAxis](), self.groups.leafByPod[pod])
         while group >= 0 {
             if let axis = self.groups.groups[group].exclusiveAxis { axes.append(axis) }
@@ -52,6 +54,7 @@ extension SolverState {
     /// Gives each exclusive group the domains of its bound members. A state with fixed slots is updated in every cycle,
     /// so it has owners only while an exclusive group waits.
     mutating func claimFactsOfExclusiveGroups() {
+        guard self.groups.hasExclusiveGroups else { return }
         if self.snapshot.hasFixedSlots, self.podsWithoutNode().allSatisfy({ self.exclusiveAxes(of: $0).isEmpty }) {
             return
         }

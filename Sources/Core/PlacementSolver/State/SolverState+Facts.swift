@@ -48,9 +48,11 @@ extension SolverState {
                 pod: pod
             )
         }
-        byAge.sort { [snapshot] in
-            ($0.age, $0.node) != ($1.age, $1.node)
-                ? ($0.age, $0.node) < ($1.age, $1.node) : snapshot.precedes($0.pod, $1.pod)
+        if byAge.count > 1 {
+            byAge.sort { [snapshot] in
+                ($0.age, $0.node) != ($1.age, $1.node)
+                    ? ($0.age, $0.node) < ($1.age, $1.node) : snapshot.precedes($0.pod, $1.pod)
+            }
         }
         for (node, _, pod) in byAge { self.assumeHeldDevices(pod, on: Int(node)) }
         if !self.podsWithUnknownClaims.isEmpty { self.assumeHeldClaims() }

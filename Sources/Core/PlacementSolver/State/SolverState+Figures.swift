@@ -85,7 +85,9 @@ extension SolverState {
 
     /// Pending pods that currently have no node, in key order.
     public func demand() -> [Int] {
-        self.podsWithoutNode().filter { self.snapshot.pods[$0].schedulingPhase == .pending }
+        var pods: [Int] = self.podsWithoutNode()
+        pods.removeAll { [all = self.snapshot.pods] in all[$0].schedulingPhase != .pending }
+        return pods
     }
 
     /// Some of `podsWithoutNode()`. Only these are sorted.
@@ -107,7 +109,7 @@ extension SolverState {
             let top: Int = self.groups.topGroupByPod[pod]
             if top >= 0, top != tops.last, self.isPlaceable(pod) { tops.append(top) }
         }
-        return Set(tops).sorted()
+        return tops.count > 1 ? Set(tops).sorted() : tops
     }
 
     /// The pending members of a top-level group that currently have no node, in ring order.
@@ -147,8 +149,11 @@ extension SolverState {
     /// Pods that currently use the node, bound or assumed, in key order.
     public func pods(on node: Int) -> [Int] {
         var pods: [Int] = []
-        self.occupancy.places.forEachPod(on: node) { pods.append($0) }
-        return self.snapshot.inKeyOrder(pods)
+        self.occupancy.places.forEachPod(on: node) { pod in
+            if pods.isEmpty { pods.reserveCapacity(8) }
+            pods.append(pod)
+        }
+        return pods.count > 1 ? self.snapshot.inKeyOrder(pods) : pods
     }
 
     /// 0 for a node without devices, otherwise 1 plus the free units of all its pools.

@@ -26,6 +26,7 @@ extension SolverState {
         precondition(self.occupancy.places.nodeByPod[pod] < 0, "pod \(self.snapshot.pods[pod].key) has a node already")
         if let place = candidate.place { self.fillPlan.take(place, for: pod) }
         self.place(pod, on: candidate.node, candidate.held)
+        self.reindex(candidate.node)
         self.log.append(.placed(pod: pod))
     }
 
@@ -42,6 +43,7 @@ extension SolverState {
         guard let node = self.node(of: pod) else { return }
         let held = self.held(by: pod)
         self.displace(pod)
+        self.reindex(node)
         let place = self.fillPlan.giveBack(of: pod)
         self.log.append(.released(pod: pod, node: node, held: held, place: place))
     }
@@ -60,18 +62,37 @@ extension SolverState {
     }
 
     public mutating func rollback(to checkpoint: Checkpoint) {
-        while self.log.count > checkpoint.length {
-            switch self.log.removeLast() {
-            case .placed(let pod):
-                self.displace(pod)
-                self.fillPlan.giveBack(of: pod)
-            case .released(let pod, let node, let held, let place):
-                self.place(pod, on: node, held)
-                if let place { self.fillPlan.take(place, for: pod) }
-            case .claimed(let domain): self.exclusiveOwners[domain] = nil
-            case .unclaimed(let owners): self.exclusiveOwners = owners
+        // A long log names most of its nodes several times, which pays for the set. With claims, a node's index can
+        // depend on other nodes.
+        if self.log.count - checkpoint.length > 16, self.claims.isEmpty {
+            var nodes: NodeBitset = NodeBitset(capacity: self.nodeCount)
+            while self.log.count > checkpoint.length {
+                if let node = self.undoLast() { nodes.insert(node) }
             }
+            nodes.forEach { self.reindex($0) }
         }
+        while self.log.count > checkpoint.length {
+            if let node = self.undoLast() { self.reindex(node) }
+        }
+    }
+
+    /// - Returns: The node that needs `reindex`.
+    @inline(__always)
+    private mutating func undoLast() -> Int? {
+        switch self.log.removeLast() {
+        case .placed(let pod):
+            let node: Int? = self.node(of: pod)
+            self.displace(pod)
+            self.fillPlan.giveBack(of: pod)
+            return node
+        case .released(let pod, let node, let held, let place):
+            self.place(pod, on: node, held)
+            if let place { self.fillPlan.take(place, for: pod) }
+            return node
+        case .claimed(let domain): self.exclusiveOwners[domain] = nil
+        case .unclaimed(let owners): self.exclusiveOwners = owners
+        }
+        return nil
     }
 
     /// Makes all decisions so far final. They can no longer be rolled back.
@@ -98,13 +119,13 @@ extension SolverState {
 
     // MARK: Booking
 
+    /// `reindex` must follow this and `displace`.
     private mutating func place(_ pod: Int, on node: Int, _ held: HeldDevices) {
         if !self.counters.isEmpty { self.counters.count(pod, on: node, 1, in: self.snapshot) }
         self.occupancy.enter(pod, on: node, self.classes, self.cluster, self.snapshot)
         if !held.isEmpty { self.occupancy.hold(held, by: pod, on: node, self.classes, self.snapshot) }
         if self.hasFillPlan { self.bookInPlan(pod, node: node, sign: -1) }
         self.holdClaims(held.claimed, of: pod, on: node)
-        self.reindex(node)
     }
 
     private mutating func displace(_ pod: Int) {
@@ -113,7 +134,6 @@ extension SolverState {
         self.occupancy.leave(pod, from: node, self.classes, self.cluster, self.snapshot)
         if self.hasFillPlan { self.bookInPlan(pod, node: node, sign: 1) }
         self.releaseClaims(of: pod, on: node)
-        self.reindex(node)
     }
 
     /// Updates the node's unreserved capacity in the fill plan. `sign` is -1 when the pod is placed and 1 when it is

@@ -119,7 +119,7 @@ extension SolverState {
         self.classes.removeAll(podCount: self.snapshot.pods.count)
         self.counters.removeCountersOfClasses()
         self.claimFailures = [:]
-        self.fillPlan = .none
+        self.forgetFillPlan()
         self.forecast = nil
         self.searchLimitReached = false
     }
