@@ -9,13 +9,13 @@ struct GroupForest {
     private var rootBySubgroup: [PodGroupKey: PodGroupKey] = [:]
 
     init(_ snapshot: ClusterSnapshot) {
-        var groups: [PodGroupKey: PodGroup] = [:]
+        var groups: [PodGroupKey: PodGroup] = Dictionary(minimumCapacity: snapshot.groups.count)
         var children: [PodGroupKey: [PodGroupKey]] = [:]
         for group in snapshot.groups {
             groups[group.key] = group
             if let parent = group.parent { children[parent, default: []].append(group.key) }
         }
-        var members: [PodGroupKey: [Int]] = [:]
+        var members: [PodGroupKey: [Int]] = Dictionary(minimumCapacity: snapshot.groups.count)
         for index in snapshot.pods.indices where snapshot.pods[index].isMember {
             if let leaf = snapshot.pods[index].group { members[leaf, default: []].append(index) }
         }

@@ -120,6 +120,7 @@ extension PlacementVerifier {
     ) -> [Violation] {
         // Devices on other nodes do not matter here.
         let nodes = Set(reserved.map(\.node))
+        let named: Set<PodKey> = Set(reserved.map(\.pod))
         let guessed = self.snapshot.pods.filter { $0.node != nil && $0.knownDevices.isEmpty && !gone.contains($0.key) }
         let held = HeldDevices(self.snapshot, on: nodes.intersection(guessed.compactMap(\.node))).byPod
         let placed = Dictionary(assigned.map { ($0.pod, $0) }) { first, _ in first }
@@ -132,7 +133,8 @@ extension PlacementVerifier {
                 return pod
             }
             if pod.standIn != nil, pod.node == nil { pod.schedulingPhase = .pending }
-            guard let node = pod.node else { return pod }
+            // Another waiting pod can only matter through its claims or volumes.
+            guard let node = pod.node else { return named.contains(pod.key) || pod.boxedConstraints != nil ? pod : nil }
             if pod.isTerminating && !pod.isTerminationOverdue { return nil }
             guard nodes.contains(node), pod.knownDevices.isEmpty else { return pod }
             pod.knownDevices = held[index] ?? []

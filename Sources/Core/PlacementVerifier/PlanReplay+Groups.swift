@@ -21,24 +21,25 @@ extension PlanReplay {
     /// Each group with a new member must be satisfied, and so must all its ancestors. No group of the tree may have an
     /// invalid declaration, because that group's minimum is then unknown.
     private func satisfactionViolations(under root: PodGroupKey) -> [Violation] {
-        let leaves = self.forest.members(under: root).filter { self.isAssumed[$0] }
-            .compactMap { self.snapshot.pods[$0].group }
+        let (forest, pods): (GroupForest, [PodState]) = (self.forest, self.snapshot.pods)
+        let leaves: Set<PodGroupKey> = Set(
+            forest.members(under: root).filter { self.isAssumed[$0] }.compactMap { pods[$0].group })
         // The checks below need a tree: every parent must exist, and the parents must not form a cycle.
-        let rootless = Set(leaves).filter { !self.forest.isRooted($0) }
+        let rootless = leaves.filter { !forest.isRooted($0) }
         guard rootless.isEmpty else { return rootless.sorted().map { Violation(.unknownGroup, group: $0) } }
         var violations = self.forest.subtree(of: root).compactMap { key in
             self.forest[key]?.problem.map { Violation(.groupHasProblem($0), group: key) }
         }
-        for key in Set(leaves.flatMap(self.forest.chain(from:))).sorted() {
+        for key in Set(leaves.flatMap(forest.chain(from:))).sorted() {
             guard let group = self.forest[key] else { continue }
             let satisfied = self.forest.satisfiedCount(of: key, isPlaced: self.isPlaced)
             if satisfied < group.minMember {
                 let kind = Violation.Kind.groupUnsatisfied(satisfied: satisfied, minMember: group.minMember)
                 violations.append(Violation(kind, group: key))
             }
-            let pods = self.forest.members(under: key).count(where: self.isPlaced)
-            if pods < group.minPods {
-                let kind = Violation.Kind.groupUnsatisfied(satisfied: pods, minMember: group.minPods)
+            let placed = self.forest.members(under: key).count(where: self.isPlaced)
+            if placed < group.minPods {
+                let kind = Violation.Kind.groupUnsatisfied(satisfied: placed, minMember: group.minPods)
                 violations.append(Violation(kind, group: key))
             }
         }

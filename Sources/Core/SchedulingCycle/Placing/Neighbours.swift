@@ -63,6 +63,7 @@ struct Neighbours: Sendable {
     mutating func pods(
         relatedTo pods: [PodState], in snapshot: ClusterSnapshot, unbound: [PodKey: PodState]
     ) -> [PodKey] {
+        guard !self.holders.isEmpty || pods.contains(where: { $0.boxedConstraints != nil }) else { return [] }
         let repelling = Set(pods.flatMap { self.heldTerms.candidates(for: $0.labels).filter($0.matches) })
         let shared = Set(pods.compactMap(\.boxedConstraints?.value).flatMap(Self.shared))
         var related = repelling.flatMap { self.holders[$0] ?? [] } + shared.flatMap { self.users[$0] ?? [] }

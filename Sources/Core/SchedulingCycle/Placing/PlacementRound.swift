@@ -15,9 +15,9 @@ struct PlacementRound {
     /// See `PlanningCycle.hasIsolatedReservations`.
     private(set) var hasIsolatedReservations = false
 
-    /// A round that decides nothing new.
+    /// A round that decides nothing new. The reservations must be isolated.
     init(keeping reservations: [Reservation] = []) {
-        self.plan.reservations = reservations
+        (self.plan.reservations, self.hasIsolatedReservations) = (reservations, !reservations.isEmpty)
         for reservation in reservations {
             for place in reservation.places { self.nodes[place.pod] = place.node }
         }
@@ -32,18 +32,20 @@ struct PlacementRound {
         excerpt: ([Assignment], [PodKey]) -> ClusterSnapshot
     ) throws(RefusedPlan) {
         let snapshot = facts.snapshot
+        var areIsolated: Bool = false
         func verify(_ plan: Plan) -> [Violation] {
-            // Unchanged reservations were verified when they were made.
-            let reserves = plan.queueReservations != memory.reservations
-            let places =
-                plan.assignments
-                + (reserves ? plan.reservations.flatMap(\.places) : plan.preemptions.flatMap(\.reservations))
-            guard reserves || !places.isEmpty || !plan.preemptions.isEmpty else { return [] }
-            let victims = plan.preemptions.flatMap(\.victims)
-            let awaited = reserves ? plan.reservations.flatMap { $0.awaitedPods + $0.borrowers + $0.lateBorrowers } : []
-            let verifier = PlacementVerifier(snapshot: excerpt(places, victims + awaited))
+            var unverified: Plan = Plan(assignments: plan.assignments)
+            unverified.reservations =
+                plan.reservations.filter { $0.cause == .preemption }
+                + plan.unverifiedReservations(after: memory, areIsolated: areIsolated, in: snapshot)
+            guard !unverified.assignments.isEmpty || !unverified.reservations.isEmpty else { return [] }
+            let leaving: [PodKey] =
+                unverified.preemptions.flatMap(\.victims)
+                + unverified.reservations.flatMap { $0.awaitedPods + $0.borrowers + $0.lateBorrowers }
+            let verifier: PlacementVerifier = PlacementVerifier(
+                snapshot: excerpt(unverified.assignments + unverified.reservations.flatMap(\.places), leaving))
             return verifier.violations(ofDecisionsIn: plan)
-                + (reserves ? verifier.violations(ofReservationsIn: plan, atSeconds: now) : [])
+                + verifier.violations(ofReservationsIn: unverified, atSeconds: now)
         }
         self.plan = try Planner.contained(&facts, verifiedBy: verify) { facts, containment in
             let start = facts.checkpoint
@@ -60,7 +62,7 @@ struct PlacementRound {
             var ranks = MemberRanks(cycle.state.groups)
             var plan = Plan(assignments: cycle.assignments(&ranks))
             plan.reservations = cycle.heldReservations
-            self.hasIsolatedReservations = cycle.hasIsolatedReservations
+            areIsolated = cycle.hasIsolatedReservations
             plan.spreadGangs = cycle.spreadGangs()
             cycle.state.expectLater(cycle.reservations.pods, false)
             swap(&facts, &cycle.state)
@@ -68,5 +70,6 @@ struct PlacementRound {
             plan.setAside = containment.workloads(facts)
             return plan
         }
+        self.hasIsolatedReservations = areIsolated
     }
 }

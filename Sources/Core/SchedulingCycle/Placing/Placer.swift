@@ -71,6 +71,7 @@ package struct Placer: Sendable {
         (facts.groups, facts.changedGroups, facts.removedGroups) = (nil, [], [])
         self.noteGroups(changes)
         self.noteNodes(changes)
+        self.keeper.noteDisturbances(changes)
         if changes.budgets != nil { self.resting = nil }
         for pod in changes.pods { self.replace(pod.key, by: pod, &facts) }
         for key in changes.removedPods { self.replace(key, by: nil, &facts) }
@@ -273,15 +274,14 @@ package struct Placer: Sendable {
         _ configuration: PlannerConfiguration, _ memory: QueueMemory, atSeconds now: Int64
     ) throws(RefusedPlan) -> PlacementRound {
         let original = self.state.hasIrregularClaims ? self.state : nil
-        var state = exchange(&self.state, with: .empty)
-        state.deallocateAbandonedClaims()
+        self.state.deallocateAbandonedClaims()
         defer {
-            state.forgetShapes()
-            state.forgetContradictions()
-            self.state = original ?? state
+            self.state.forgetShapes()
+            self.state.forgetContradictions()
+            if let original { self.state = original }
         }
-        let snapshot = state.snapshot
-        return try PlacementRound(&state, configuration, memory, atSeconds: now) {
+        let snapshot = self.state.snapshot
+        return try PlacementRound(&self.state, configuration, memory, atSeconds: now) {
             self.directory.excerpt(of: snapshot, for: $0, after: $1)
         }
     }
@@ -316,7 +316,7 @@ package struct Placer: Sendable {
     /// Moves the workloads that got no capacity to the backlog.
     private mutating func settle(_ round: PlacementRound, _ rules: QueueRules) {
         let mayRevise = self.revisionCount < Self.revisionLimit
-        self.keeper.settle(round.plan.queueReservations, triesOthers: mayRevise)
+        self.keeper.settle(round, triesOthers: mayRevise)
         if mayRevise { self.noteWithdrawnPlaces(round) }
         self.plannedNodes = round.nodes
         var patient: Set<Workload> = []

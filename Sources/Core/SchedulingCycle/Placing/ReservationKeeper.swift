@@ -17,6 +17,18 @@ struct ReservationKeeper: Sendable {
         self.wantsCandidates = true
     }
 
+    /// Notes the changes after which reservations must be verified again.
+    mutating func noteDisturbances(_ changes: SnapshotChanges) {
+        guard !self.memory.reservations.isEmpty else { return }
+        if changes.topology != nil { self.memory.areIsolated = false }
+        self.memory.disturbedNodes.formUnion(changes.nodes.map(\.name) + changes.removedNodes)
+        for pod in changes.pods {
+            guard let node = pod.node else { continue }
+            self.memory.disturbedNodes.insert(node)
+            if !pod.concernsOnlyItsNode { self.memory.areIsolated = false }
+        }
+    }
+
     /// Notes that nodes have joined or changed, or that an owner may have fallen below its guarantee.
     mutating func wantCandidates() { self.wantsCandidates = true }
 
@@ -46,12 +58,14 @@ struct ReservationKeeper: Sendable {
     }
 
     /// Stores the reservations of a round.
-    mutating func settle(_ reservations: [Reservation], triesOthers: Bool) {
+    mutating func settle(_ round: PlacementRound, triesOthers: Bool) {
+        let reservations: [Reservation] = round.plan.queueReservations
         // The next workload may reserve in place of one that has started, or beside a new one.
         if triesOthers, Set(reservations.map(\.workload)) != Set(self.memory.reservations.map(\.workload)) {
             self.wantsCandidates = true
         }
-        self.memory = QueueMemory(reservations: reservations, isSettled: true)
+        self.memory = QueueMemory(
+            reservations: reservations, isSettled: true, areIsolated: round.hasIsolatedReservations)
     }
 }
 

@@ -10,19 +10,23 @@ extension WorkloadDirectory {
     mutating func excerpt(
         of snapshot: ClusterSnapshot, for assignments: [Assignment], after leaving: [PodKey] = []
     ) -> ClusterSnapshot {
-        func pods(_ keys: Set<PodKey>) -> [PodState] { keys.compactMap(snapshot.podIndex).map { snapshot.pods[$0] } }
-        func nodes(_ names: Set<NodeName>) -> [NodeState] {
-            names.compactMap(snapshot.nodeIndex).map { snapshot.nodes[$0] }
+        func pods(_ keys: [PodKey]) -> [PodState] {
+            // The order of the slots is close to that of the keys, in which the excerpt is sorted.
+            snapshot.podIndexes(of: Array(Set(keys))).compactMap(\.self).sorted().map { snapshot.pods[$0] }
         }
-        let assigned = pods(Set(assignments.map(\.pod)))
+        func nodes(_ names: Set<NodeName>) -> [NodeState] {
+            snapshot.nodeIndexes(of: Array(names)).compactMap(\.self).sorted().map { snapshot.nodes[$0] }
+        }
+        let assigned = pods(assignments.map(\.pod))
         var names = Set(assignments.map(\.node))
         if assigned.contains(where: \.claimsDevices), nodes(names).contains(where: \.sharesDevices) { return snapshot }
 
-        let decided = assigned + pods(Set(leaving))
+        let decided = leaving.isEmpty ? assigned : assigned + pods(leaving)
         let groups = self.groups(around: decided, in: snapshot)
-        var keys = Set(decided.map(\.key) + names.flatMap(self.boundPods(on:)))
-        keys.formUnion(self.neighbours.pods(relatedTo: assigned, in: snapshot, unbound: self.unbound))
-        keys.formUnion(Set(groups.map(\.key) + decided.compactMap(\.group)).flatMap(self.members(of:)))
+        var keys: [PodKey] = decided.map(\.key)
+        for name in names { keys += self.boundPods(on: name) }
+        keys += self.neighbours.pods(relatedTo: assigned, in: snapshot, unbound: self.unbound)
+        for leaf in Set(groups.map(\.key) + decided.compactMap(\.group)) { keys += self.members(of: leaf) }
         let included = pods(keys)
         names.formUnion(included.compactMap(\.node))
         names.formUnion(self.neighbours.nodes(relatedTo: assigned, usedNodeCount: names.count, in: snapshot))
@@ -34,7 +38,7 @@ extension WorkloadDirectory {
     /// The groups of the pods' gangs, and of the gangs with which these compete for exclusive domains.
     private func groups(around pods: [PodState], in snapshot: ClusterSnapshot) -> [PodGroup] {
         let incomplete = pods.compactMap { $0.standIn?.cause == .lostMember ? $0.standIn?.workload.gang : nil }
-        let gangs = Set(pods.compactMap(self.gangs.gang(of:)) + incomplete)
+        let gangs = Set(Set(pods.compactMap(\.group)).map(self.gangs.gang(of:)) + incomplete)
         let own = gangs.flatMap(self.gangs.groups(of:))
         guard own.contains(where: { $0.exclusiveAxis != nil }) else { return own }
         let rivals = snapshot.groups.filter { $0.exclusiveAxis != nil }.map { self.gangs.gang(of: $0.key) }

@@ -56,8 +56,8 @@ struct WorkloadDirectory: Sendable {
 
     func boundPods(on node: NodeName) -> Set<PodKey> { self.boundByNode[node] ?? [] }
 
-    func members(of leaf: PodGroupKey) -> Set<PodKey> {
-        (self.boundByLeaf[leaf] ?? []).union(self.unboundByLeaf[leaf] ?? [])
+    func members(of leaf: PodGroupKey) -> [PodKey] {
+        Array(self.boundByLeaf[leaf] ?? []) + (self.unboundByLeaf[leaf] ?? [])
     }
 
     func hasBoundMembers(_ leaf: PodGroupKey) -> Bool { self.boundByLeaf[leaf] != nil }

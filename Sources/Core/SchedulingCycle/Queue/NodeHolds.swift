@@ -14,6 +14,10 @@ struct QueueMemory: Sendable {
     var changedNodes: Set<NodeName> = []
     /// Whether nothing has happened since the last round that could let a workload with a reservation start.
     var isSettled = false
+    /// Whether the reservations were isolated, and no change since the last round has an effect beyond its own node.
+    var areIsolated: Bool = false
+    /// Nodes that may have become worse for a reservation since the last round.
+    var disturbedNodes: Set<NodeName> = []
 }
 
 /// The reservations of one cycle. `Reservations` books their pods.
