@@ -205,6 +205,18 @@ struct ReservationTests {
         #expect(reservationCount > 0)
     }
 
+    @Test("a plan without a queue has the same reservations, and is reviewed at the same time")
+    func withoutQueue() throws {
+        var cluster = QueuedCluster(nodes: 2)
+        cluster.run("job", 4, on: "n0")
+        cluster.gang("overdue", nodes: 2, hours: 48)
+        cluster.gang("young", nodes: 2, hours: 1)
+        let (brief, whole) = (try cluster.plan(detail: .pending), try cluster.plan())
+        #expect(brief.queue.isEmpty && brief.reservations == whole.reservations)
+        #expect(brief.pending.map(\.group?.name) == ["overdue", "overdue", "young", "young"])
+        #expect(brief.reviewSeconds != nil && brief.reviewSeconds == whole.reviewSeconds)
+    }
+
     @Test("a plan with less detail has the same decisions and the same queue", arguments: [PlanDetail.queue, .starts])
     func lessDetail(_ detail: PlanDetail) throws {
         var cluster = Self.draining()

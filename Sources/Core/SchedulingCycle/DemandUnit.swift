@@ -22,6 +22,9 @@ final class DemandUnit {
     /// Whether a pod has a nominated node.
     var isNominated: Bool { self.order.isNominated }
     private let order: Order
+    private let keys: WorkloadKeys
+    /// Nil until `key` is first called.
+    private var knownKey: WorkloadKey??
 
     /// The order of packing. Highest priority first. Within a priority: gangs that have partly started, the successors of lost
     /// replicas, nominated pods, then larger before smaller units (best-fit decreasing), then older ones, then by name.
@@ -57,7 +60,7 @@ final class DemandUnit {
             self.memoryBytes = max(self.memoryBytes, size.memoryBytes)
             self.ageSeconds = max(self.ageSeconds, now.subtractingSaturated(pods[pod].creationSeconds))
             if pods[pod].group == nil { self.ordinal = pods[pod].rank ?? 0 }
-            self.key = min(self.key, pods[pod].key)
+            if pods[pod].key < self.key { self.key = pods[pod].key }
         }
 
         func precedes(_ other: Order) -> Bool {
@@ -78,8 +81,9 @@ final class DemandUnit {
     /// - Parameter pods: Must not be empty.
     private init(
         subject: Subject, pods: [Int], isBegun: Bool = false, _ rules: QueueRules, _ state: inout SolverState,
-        _ sizes: inout PodSizes
+        _ sizes: inout PodSizes, _ keys: WorkloadKeys
     ) {
+        self.keys = keys
         self.subject = subject
         self.pods = pods
         var hasLostMembers = isBegun
@@ -105,6 +109,18 @@ final class DemandUnit {
         self.ticket = gang.ticket
         self.dependsOnOthers = gang.dependsOnOthers
         self.order = gang.order
+        self.keys = gang.keys
+    }
+
+    /// Nil for a gang that is unlike any other, as it is once a member has a node.
+    func key(in state: inout SolverState) -> WorkloadKey? {
+        if self.singlePod == nil {
+            for pod in self.pods where state.node(of: pod) != nil { return nil }
+        }
+        if let knownKey { return knownKey }
+        let key: WorkloadKey? = self.keys.key(of: self, in: &state)
+        self.knownKey = .some(key)
+        return key
     }
 
     /// Nil for a gang.
@@ -130,27 +146,31 @@ final class DemandUnit {
     func isOwn(_ pod: Int, in state: SolverState) -> Bool { self.subject == .group(state.groups.topGroupByPod[pod]) }
 
     /// The nominated stand-ins, one unit for each workload and cause. The highest priority is last.
-    static func standIns(_ state: inout SolverState, _ rules: QueueRules) -> [DemandUnit] {
+    static func standIns(_ state: inout SolverState, _ rules: QueueRules, _ keys: WorkloadKeys) -> [DemandUnit] {
         let pods = state.snapshot.pods
         var sizes = PodSizes()
-        return Dictionary(grouping: state.podsWithoutNode { pods[$0].standIn != nil }) { pods[$0].standIn }
-            .values.map { DemandUnit(subject: .pod($0[0]), pods: $0, rules, &state, &sizes) }
+        let standIns: [Int] = state.podsWithoutNode { pods[$0].standIn != nil }
+        guard !standIns.isEmpty else { return [] }
+        return Dictionary(grouping: standIns) { pods[$0].standIn }
+            .values.map { DemandUnit(subject: .pod($0[0]), pods: $0, rules, &state, &sizes, keys) }
             .sorted { ($0.priority, $1.order.key) < ($1.priority, $0.order.key) }
     }
 
-    /// The units with a pending pod that has no node yet.
-    static func all(_ state: inout SolverState, _ rules: QueueRules) -> [DemandUnit] {
+    /// The units with a pending pod that has no node yet, in the order of packing.
+    static func all(_ state: inout SolverState, _ rules: QueueRules, _ keys: WorkloadKeys) -> [DemandUnit] {
         var sizes = PodSizes()
         var units: [DemandUnit] = []
         for index in state.singleDemand() {
-            units.append(DemandUnit(subject: .pod(index), pods: [index], rules, &state, &sizes))
+            units.append(DemandUnit(subject: .pod(index), pods: [index], rules, &state, &sizes, keys))
         }
         for top in state.gangsWithDemand() {
-            let members = state.groups.pods(below: top)
-            let pending = members.filter { state.snapshot.pods[$0].schedulingPhase == .pending }
-            units.append(
-                DemandUnit(subject: .group(top), pods: pending, isBegun: state.isBegun(top), rules, &state, &sizes))
+            var pending: [Int] = state.groups.pods(below: top)
+            let memberCount: Int = pending.count
+            pending.removeAll { state.snapshot.pods[$0].schedulingPhase != .pending }
+            let isBegun: Bool = pending.count < memberCount && state.isBegun(top)
+            units.append(DemandUnit(subject: .group(top), pods: pending, isBegun: isBegun, rules, &state, &sizes, keys))
         }
+        units.sort { $0.precedes($1) }
         return units
     }
 }
@@ -160,7 +180,7 @@ extension SolverState {
     func isBegun(_ top: Int) -> Bool {
         let members = self.groups.pods(below: top)
         let running = members.count { self.snapshot.pods[$0].node != nil }
-        return running > 0 && running < self.groups.podMinimum(of: top)
+        return running > 0 && running < members.count && running < self.groups.podMinimum(of: top)
             && members.contains { self.snapshot.pods[$0].schedulingPhase == .pending }
     }
 }

@@ -8,17 +8,17 @@ import SchedulingModel
 /// to pods that were placed before it, it is explained on the cluster as it was when the pod was tried.
 struct Explainer {
     /// Diagnoses pending pods against the cluster as it was before this cycle's decisions.
-    private var onFacts: Diagnosis
-    private let configuration: PlannerConfiguration
+    @Indirect private var onFacts: Diagnosis
+    private let detail: PlanDetail
     /// The explanations. Pods refer to them by index, because most explanations apply to many pods.
-    private var answers: [Diagnosis.Explanation] = []
-    /// For each pod index, the position of the pod's explanation in `answers`.
-    private var answerByPod: [Int: Int] = [:]
+    private var answers: [Diagnosis.Explanation] = [Self.unexplained]
+    /// For each pod index, the position of the pod's explanation in `answers`, or -1. Empty if only decisions are wanted.
+    private var answerByPod: [Int32]
     private var knownRefusals: [RefusalKey: Int] = [:]
     /// The state in which a pod with the key was last refused.
     private var lastRefusals: [RefusalKey: SolverState.Checkpoint] = [:]
     /// For each form of gang that did not fit, the first such gang.
-    private var knownGangRefusals: [GangKey: GangRefusal] = [:]
+    private var knownGangRefusals: [WorkloadKey: GangRefusal] = [:]
     /// The number of explanations that were searched for, without those reused for equal pods or gangs.
     private(set) var diagnosisCount = 0
 
@@ -29,10 +29,21 @@ struct Explainer {
     }
 
     init(facts: SolverState, configuration: PlannerConfiguration, rules: QueueRules) {
+        self.detail = configuration.detail
+        self.answerByPod = Array(
+            repeating: -1, count: configuration.detail > .decisions ? facts.snapshot.pods.count : 0)
         self.onFacts = Diagnosis(state: facts, configuration: configuration, rules: rules)
         self.onFacts.search.stepsLeft = configuration.fixStepLimit
-        self.configuration = configuration
     }
+
+    /// Explains nothing, and only remembers which pods were refused.
+    static let silent: Explainer = {
+        var configuration: PlannerConfiguration = PlannerConfiguration()
+        configuration.detail = .decisions
+        return Explainer(facts: .empty, configuration: configuration, rules: QueueRules(configuration, atSeconds: 0))
+    }()
+
+    private var configuration: PlannerConfiguration { self.onFacts.configuration }
 
     /// Whether the searches for fixes have used up `fixStepLimit`.
     var fixLimitReached: Bool { self.configuration.searchesFixes && self.onFacts.search.stepsLeft <= 0 }
@@ -49,6 +60,8 @@ struct Explainer {
 
     /// Stands for a refusal whose reason is not wanted.
     private static let unexplained = Diagnosis.Explanation(reason: .insufficientResource, evidence: Evidence())
+    /// Its position in `answers`.
+    private static let unexplainedAnswer: Int = 0
 
     // MARK: Single pods
 
@@ -58,11 +71,12 @@ struct Explainer {
     /// Returns false if pods placed since then may have made a node suitable (pod affinity), or if the pod has a
     /// nominated node.
     mutating func reuseRefusal(of pod: Int, by state: inout SolverState) -> Bool {
+        guard !self.knownRefusals.isEmpty else { return false }
         let key = RefusalKey(pod, &state)
         guard state.snapshot.pods[pod].nominatedNode == nil, let known = self.knownRefusals[key],
             !state.snapshot.pods[pod].followsOtherPods || self.lastRefusals[key] == state.checkpoint
         else { return false }
-        self.answerByPod[pod] = known
+        self.setAnswer(known, of: pod)
         return true
     }
 
@@ -70,14 +84,16 @@ struct Explainer {
         let key = RefusalKey(pod, &state)
         self.lastRefusals[key] = state.checkpoint
         if let known = self.knownRefusals[key] {
-            self.answerByPod[pod] = known
+            self.setAnswer(known, of: pod)
             return
         }
         self.diagnosisCount += 1
-        self.note(
-            [pod],
-            self.configuration.detail == .reasons ? self.explanation(of: pod, refusedBy: state) : Self.unexplained)
-        self.knownRefusals[key] = self.answerByPod[pod]
+        if self.detail == .reasons {
+            self.note([pod], self.explanation(of: pod, refusedBy: state))
+        } else {
+            self.setAnswer(Self.unexplainedAnswer, of: pod)
+        }
+        self.knownRefusals[key] = self.explanationNumber(of: pod) ?? Self.unexplainedAnswer
     }
 
     private mutating func explanation(of pod: Int, refusedBy state: SolverState) -> Diagnosis.Explanation {
@@ -98,15 +114,14 @@ struct Explainer {
 
     // MARK: Gangs
 
-    mutating func explain(_ outcome: GangOutcome, of group: Int, _ pods: [Int], refusedBy state: SolverState) {
-        guard self.configuration.detail == .reasons else {
-            if self.configuration.detail > .decisions { self.note(pods, Self.unexplained) }
-            return
-        }
+    mutating func explain(
+        _ outcome: GangOutcome, of group: Int, _ pods: [Int], key: WorkloadKey?, refusedBy state: SolverState
+    ) {
+        guard self.detail == .reasons else { return self.noteUnexplained(pods) }
         if case .satisfied = outcome {
             return self.explainLeftOver(pods, of: group, refusedBy: state)
         }
-        let key = outcome == .noRoom ? GangKey(group, &self.onFacts.search.state) : nil
+        let key = outcome == .noRoom ? key : nil
         if let known = key.flatMap({ self.knownGangRefusals[$0] }), known.answers.count == pods.count {
             return self.note(pods, of: group, like: known)
         }
@@ -120,7 +135,8 @@ struct Explainer {
                 .map { ($0.pods, self.besidePlan($0.explanation, of: group, state)) }
         for (pods, explanation) in answers { self.note(pods, isUndecided ? Self.undecided(explanation) : explanation) }
         guard let key else { return }
-        self.knownGangRefusals[key] = GangRefusal(top: group, answers: pods.compactMap { self.answerByPod[$0] })
+        self.knownGangRefusals[key] = GangRefusal(
+            top: group, answers: pods.compactMap { self.explanationNumber(of: $0) })
     }
 
     /// Gives each member the explanation of the same member of an equal gang.
@@ -137,7 +153,7 @@ struct Explainer {
             own[answer] = self.answers.count
             self.answers.append(explanation)
         }
-        for (pod, answer) in zip(pods, known.answers) { self.answerByPod[pod] = own[answer] ?? answer }
+        for (pod, answer) in zip(pods, known.answers) { self.setAnswer(own[answer] ?? answer, of: pod) }
     }
 
     /// Checks that the fix still helps after the plan's earlier placements. If not, replaces it with a fix that does,
@@ -190,14 +206,14 @@ struct Explainer {
             let leaf = state.groups.leafByPod[pod]
             let key = RefusalKey(pod, &state)
             if let answer = known[leaf]?[key] {
-                self.answerByPod[pod] = answer
+                self.setAnswer(answer, of: pod)
                 continue
             }
             let explanation =
                 self.diagnosing(state) { $0.explainLeftOver(pod, of: group) }
                 ?? self.explanation(ofMember: pod, of: group, state)
             self.note([pod], explanation)
-            known[leaf, default: [:]][key] = self.answerByPod[pod]
+            known[leaf, default: [:]][key] = self.explanationNumber(of: pod)
         }
     }
 
@@ -238,7 +254,7 @@ struct Explainer {
     /// Sets the fix for pods that are already explained.
     mutating func setFix(_ fix: Fix, of pods: [Int]) {
         for pod in pods {
-            guard let answer = self.answerByPod[pod] else { continue }
+            guard let answer = self.explanationNumber(of: pod) else { continue }
             var explanation = self.answers[answer]
             explanation.fix = fix
             explanation.fixNodes = []
@@ -250,7 +266,7 @@ struct Explainer {
     /// Whether the pod was refused because its claims would make kube-scheduler's allocator fail, and they no longer
     /// would in `state`.
     func hasOutlivedFailure(_ pod: Int, in state: SolverState) -> Bool {
-        guard let answer = self.answerByPod[pod] else { return false }
+        guard let answer = self.explanationNumber(of: pod) else { return false }
         return switch self.answers[answer].reason {
         case .deviceSelectorFailed, .deviceConstraintUnsatisfied: state.canNoLongerFail(onClaimsOf: pod)
         default: false
@@ -268,8 +284,15 @@ struct Explainer {
 
     mutating func note(_ pods: [Int], _ explanation: Diagnosis.Explanation) {
         self.answers.append(explanation)
-        self.answerByPod.reserveCapacity(self.answerByPod.count + pods.count)
-        for pod in pods { self.answerByPod[pod] = self.answers.count - 1 }
+        for pod in pods { self.setAnswer(self.answers.count - 1, of: pod) }
+    }
+
+    private mutating func noteUnexplained(_ pods: [Int]) {
+        for pod in pods { self.setAnswer(Self.unexplainedAnswer, of: pod) }
+    }
+
+    private mutating func setAnswer(_ answer: Int?, of pod: Int) {
+        if self.detail > .decisions { self.answerByPod[pod] = Int32(answer ?? -1) }
     }
 
     /// Sets `fixTakesPlannedRoom` on each fix that lowers a claim's device count, if the finished plan leaves too few
@@ -281,19 +304,21 @@ struct Explainer {
         }
         guard !lowered.isEmpty else { return }
         var search = FixSearch(state: state, rules: self.onFacts.search.rules)
-        let podByAnswer = Dictionary(self.answerByPod.map { ($0.value, $0.key) }, uniquingKeysWith: min)
+        let podByAnswer = Dictionary(zip(self.answerByPod, 0...).filter { $0.0 >= 0 }, uniquingKeysWith: min)
         for answer in lowered {
-            guard let pod = podByAnswer[answer], let fix = self.answers[answer].fix else { continue }
+            guard let pod = podByAnswer[Int32(answer)], let fix = self.answers[answer].fix else { continue }
             if !search.fitsWithGang(pod, after: fix) { self.answers[answer].fixTakesPlannedRoom = true }
         }
     }
 
     /// Pods with the same number have the same explanation. Nil for a pod without one.
-    func explanationNumber(of pod: Int) -> Int? { self.answerByPod[pod] }
+    func explanationNumber(of pod: Int) -> Int? {
+        self.detail > .decisions && self.answerByPod[pod] >= 0 ? Int(self.answerByPod[pod]) : nil
+    }
 
     /// Drops the explanations of pods that got a node later in the cycle.
     mutating func forget(_ pods: [Int]) {
-        for pod in pods { self.answerByPod[pod] = nil }
+        for pod in pods { self.setAnswer(nil, of: pod) }
     }
 
     /// All pods that should have a node but do not, sorted by key. Includes pods with an invalid request.
@@ -302,8 +327,8 @@ struct Explainer {
     func pendingPods() -> (entries: [PendingPod], pods: [Int]) {
         let (pods, groups) = (self.snapshot.pods, self.onFacts.search.state.groups)
         var (entries, positions): ([PendingPod], [Int]) = ([], [])
-        entries.reserveCapacity(self.answerByPod.count)
-        var previous: (top: Int, answer: Int, entry: Int)?
+        entries.reserveCapacity(self.answerByPod.count { $0 >= 0 })
+        var previous: (answer: Int, entry: Int)?
         // Pods are sorted by key.
         for pod in self.onFacts.search.state.podsWithoutNode() {
             let top = groups.topGroupByPod[pod]
@@ -315,13 +340,14 @@ struct Explainer {
                     PendingPod(
                         pod: pods[pod].key, group: group, reason: .invalidRequest, evidence: evidence,
                         fix: .correctObject))
-            } else if let answer = self.answerByPod[pod] {
-                if let previous, previous.top == top, previous.answer == answer {
+            } else if let answer = self.explanationNumber(of: pod) {
+                if let previous, previous.answer == answer {
                     // A copy shares the evidence.
                     entries.append(entries[previous.entry])
                     entries[entries.count - 1].pod = pods[pod].key
+                    entries[entries.count - 1].group = group
                 } else {
-                    previous = (top, answer, entries.count)
+                    previous = (answer, entries.count)
                     entries.append(PendingPod(pod: pods[pod].key, group: group, self.answers[answer]))
                 }
             } else {

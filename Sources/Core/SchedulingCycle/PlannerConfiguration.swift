@@ -44,7 +44,9 @@ public struct PlannerConfiguration: Hashable, Sendable {
 package enum PlanDetail: Comparable, Sendable {
     /// Only assignments, preemptions and reservations.
     case decisions
-    /// The pending pods, and the queue with its order and obstacles.
+    /// The pending pods, and when to plan again.
+    case pending
+    /// The queue with its order and obstacles.
     case queue
     /// When each workload of the queue is expected to start.
     case starts

@@ -5,10 +5,12 @@ import SchedulingModel
 struct PlanningCycle {
     var state: SolverState
     let configuration: PlannerConfiguration
+    /// The workloads that were pending before any decision, in the order of packing.
+    private(set) var demand: [DemandUnit] = []
     /// In the order of the decisions.
     var placedPods: [Int] = []
     /// The cluster before any decision. Empty in a cycle that only decides.
-    private var facts = SolverState.empty
+    @Indirect private var facts: SolverState
     var explainer: Explainer
     let rules: QueueRules
     var memory = QueueMemory()
@@ -22,15 +24,17 @@ struct PlanningCycle {
     var guarantees = GuaranteeRecord()
     var extraMembers = ExtraMembers()
     /// The state in which a gang with the key last found no room.
-    private var refusedGangs: [GangKey: SolverState.Checkpoint] = [:]
+    private var refusedGangs: [WorkloadKey: SolverState.Checkpoint] = [:]
+
+    private static let noFacts: Indirect<SolverState> = Indirect(wrappedValue: .empty)
 
     /// - Parameters:
     ///   - facts: The compiled snapshot, without any decisions.
     ///   - now: Seconds since 1970; 0 if unknown.
     init(_ facts: SolverState, _ configuration: PlannerConfiguration, atSeconds now: Int64 = 0) {
         self.init(deciding: facts, configuration, atSeconds: now)
-        self.facts = self.state
-        self.explainer = Explainer(facts: self.facts, configuration: configuration, rules: self.rules)
+        self._facts = Indirect(wrappedValue: self.state)
+        self.explainer = Explainer(facts: self.state, configuration: configuration, rules: self.rules)
     }
 
     /// A cycle that explains and reports nothing. It keeps no second state, so its decisions copy no table.
@@ -41,7 +45,8 @@ struct PlanningCycle {
         self.state.compileShapesOfDemand()
         self.state.forecastBatch()
         self.configuration = configuration
-        self.explainer = Explainer(facts: .empty, configuration: configuration, rules: self.rules)
+        self._facts = Self.noFacts
+        self.explainer = .silent
         self.preemption = PreemptionRecord(self.state.snapshot, configuration)
         self.reservations = Reservations(self.state, awaitsTermination: configuration.preempts)
     }
@@ -52,29 +57,34 @@ struct PlanningCycle {
     /// again: those that depend on other pods, and those whose claims made kube-scheduler's allocator fail on a device
     /// that has since been allocated.
     mutating func placeDemand(without containment: Containment = Containment()) {
-        var queue = DemandQueue(&self.state, self.rules) { unit in
+        let keys: WorkloadKeys = WorkloadKeys()
+        self.demand = DemandUnit.all(&self.state, self.rules, keys)
+        let admitted: [DemandUnit] = self.demand.filter { unit in
             guard let explanation = containment.explanation(of: unit.subject) else { return true }
             self.explainer.note(unit.pods, explanation)
             return false
         }
+        var queue: DemandQueue = DemandQueue(admitted)
         self.lowestPendingPriority = queue.lowestPriority ?? .max
-        self.unreservedStandIns = DemandUnit.standIns(&self.state, self.rules)
+        self.unreservedStandIns = DemandUnit.standIns(&self.state, self.rules, keys)
         var before: Int
         repeat {
             before = self.placedPods.count
             let waiting = queue.takeRound().flatMap { self.placed($0.units, priority: $0.priority) }
             self.reservations.endRound()
-            queue.requeue(self.worthAnotherTry(waiting))
+            if !waiting.isEmpty { queue.requeue(self.worthAnotherTry(waiting)) }
         } while self.placedPods.count > before && !queue.isEmpty
         self.reserveForStandIns(downTo: .min)
     }
 
     private mutating func worthAnotherTry(_ units: [DemandUnit]) -> [DemandUnit] {
-        let reserved = Set(self.reservations.pods)
+        let reserved: PodBitset = PodBitset(self.reservations.pods)
         var hasOutlivedFailures = false
         let again = units.filter { unit in
-            guard reserved.isDisjoint(with: unit.pods) else { return false }
-            let mayFit = unit.pods.contains { self.explainer.hasOutlivedFailure($0, in: self.state) }
+            guard !unit.pods.contains(where: reserved.contains) else { return false }
+            let mayFit =
+                self.configuration.detail == .reasons
+                && unit.pods.contains { self.explainer.hasOutlivedFailure($0, in: self.state) }
             hasOutlivedFailures = hasOutlivedFailures || mayFit
             return mayFit || unit.dependsOnOthers
         }
@@ -137,7 +147,7 @@ struct PlanningCycle {
                 return false
             }
             guard keptPlacesOnly else { return false }
-            if case .noRoom = self.placeGroup(group, unit.pods) {
+            if case .noRoom = self.placeGroup(group, unit.pods, key: unit.key(in: &self.state)) {
                 self.placeInsteadOfExtraMembers(group, unit.pods)
             } else if !self.extraMembers(of: group).isEmpty {
                 self.extraMembers.add(group, unit.pods)
@@ -179,17 +189,17 @@ struct PlanningCycle {
 
     /// Places pending members, and records why the others wait.
     @discardableResult
-    mutating func placeGroup(_ group: Int, _ pods: [Int]) -> GangOutcome {
-        let key = GangKey(group, &self.state)
+    mutating func placeGroup(_ group: Int, _ pods: [Int], key: WorkloadKey? = nil) -> GangOutcome {
         let isRefused = key.flatMap { self.refusedGangs[$0] } == self.state.checkpoint
         let outcome = isRefused ? .noRoom : self.state.placeGroup(group, self.gangQuery)
-        if let key, outcome == .noRoom { self.refusedGangs[key] = self.state.checkpoint }
+        if let key, !isRefused, outcome == .noRoom { self.refusedGangs[key] = self.state.checkpoint }
         if case .satisfied(let placed) = outcome {
             self.placedPods += placed
             self.explainer.forget(placed)
         }
-        let waiting = pods.filter { self.state.node(of: $0) == nil }
-        if !waiting.isEmpty { self.explainer.explain(outcome, of: group, waiting, refusedBy: self.state) }
+        guard self.configuration.detail > .decisions else { return outcome }
+        let waiting = isRefused ? pods : pods.filter { self.state.node(of: $0) == nil }
+        if !waiting.isEmpty { self.explainer.explain(outcome, of: group, waiting, key: key, refusedBy: self.state) }
         return outcome
     }
 

@@ -28,54 +28,65 @@ struct RefusalKey: Hashable {
 }
 
 /// Gangs with equal keys differ only in their names. They fit in the same way and have the same explanation.
-struct GangKey: Hashable {
-    private struct Part: Hashable {
-        /// The group without its name and its parent's.
-        var group: PodGroup
-        let childCount: Int
-        /// The members in ring order: each run of equal members, and its length.
-        var members: [RefusalKey] = []
-        var memberCounts: [Int] = []
-    }
-
+private struct GangKey: Hashable {
     /// Parents before their children.
-    private var parts: [Part] = []
+    private var groups: [NamelessGroup] = []
+    /// The members in ring order: each run of equal members, and its length.
+    private var members: [RefusalKey] = []
+    private var memberCounts: [Int] = []
 
-    /// Nil if the gang is unlike any other: it has exclusive domains, or a member that is not pending or has a node or
-    /// a nomination.
-    init?(_ top: Int, _ state: inout SolverState) {
+    /// Nil if the gang is unlike any other: it has exclusive domains, or a member that is not pending or has a nomination.
+    init?(_ top: Int, of unit: DemandUnit, _ state: inout SolverState) {
+        guard !unit.isNominated || unit.pods.allSatisfy({ state.snapshot.pods[$0].nominatedNode == nil }) else {
+            return nil
+        }
+        var memberCount: Int = 0
         for group in state.groups.subtree(of: top) {
-            var part = Part(group: state.groups.groups[group], childCount: state.groups.childrenByGroup[group].count)
-            guard part.group.exclusiveAxis == nil else { return nil }
-            (part.group.key, part.group.parent) = (PodGroupKey(namespace: "", name: ""), nil)
-            for pod in state.groups.membersByGroup[group] {
-                guard state.snapshot.pods[pod].schedulingPhase == .pending, state.node(of: pod) == nil,
-                    state.snapshot.pods[pod].nominatedNode == nil
-                else { return nil }
-                if part.members.isEmpty || !part.members[part.members.count - 1].isKey(of: pod, &state) {
-                    part.members.append(RefusalKey(pod, &state))
-                    part.memberCounts.append(0)
-                }
-                part.memberCounts[part.members.count - 1] += 1
+            guard state.groups.groups[group].exclusiveAxis == nil else { return nil }
+            let podCount: Int = state.groups.membersByGroup[group].count
+            self.groups.append(
+                NamelessGroup(
+                    state.groups.groups[group], childCount: state.groups.childrenByGroup[group].count,
+                    podCount: podCount))
+            memberCount += podCount
+        }
+        guard memberCount == unit.pods.count else { return nil }
+        for pod in unit.pods {
+            if self.members.isEmpty || !self.members[self.members.count - 1].isKey(of: pod, &state) {
+                self.members.append(RefusalKey(pod, &state))
+                self.memberCounts.append(0)
             }
-            self.parts.append(part)
+            self.memberCounts[self.members.count - 1] += 1
         }
     }
 }
 
-/// Workloads with equal keys fit in the same way.
-enum WorkloadKey: Hashable {
-    case pod(RefusalKey)
-    case gang(GangKey)
+/// Workloads with equal keys fit in the same way. A key is valid for one cycle.
+struct WorkloadKey: Hashable {
+    fileprivate let number: Int
+}
+
+/// Numbers the different workloads of one cycle, so that each is compared with the others only once.
+final class WorkloadKeys {
+    private enum Description: Hashable {
+        case pod(RefusalKey)
+        case gang(GangKey)
+    }
+
+    private var keys: [Description: WorkloadKey] = [:]
 
     /// Nil for a gang that is unlike any other.
-    init?(_ unit: DemandUnit, _ state: inout SolverState) {
-        switch unit.subject {
-        case .pod(let pod): self = .pod(RefusalKey(pod, &state))
-        case .group(let top):
-            guard let key = GangKey(top, &state) else { return nil }
-            self = .gang(key)
-        }
+    func key(of unit: DemandUnit, in state: inout SolverState) -> WorkloadKey? {
+        let description: Description? =
+            switch unit.subject {
+            case .pod(let pod): .pod(RefusalKey(pod, &state))
+            case .group(let top): GangKey(top, of: unit, &state).map(Description.gang)
+            }
+        guard let description else { return nil }
+        if let known = self.keys[description] { return known }
+        let key: WorkloadKey = WorkloadKey(number: self.keys.count)
+        self.keys[description] = key
+        return key
     }
 }
 
@@ -86,10 +97,9 @@ struct RefusedWorkloads {
     /// Runs `trial`, unless it has failed for an equal workload. Returns whether it succeeded.
     mutating func attempt(_ unit: DemandUnit, in state: inout SolverState, _ trial: (inout SolverState) -> Bool) -> Bool
     {
-        let key = WorkloadKey(unit, &state)
-        if key.map(self.keys.contains) == true { return false }
+        if !self.keys.isEmpty, let key = unit.key(in: &state), self.keys.contains(key) { return false }
         if trial(&state) { return true }
-        if let key { self.keys.insert(key) }
+        if let key = unit.key(in: &state) { self.keys.insert(key) }
         return false
     }
 }

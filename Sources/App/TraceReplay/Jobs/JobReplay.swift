@@ -161,7 +161,8 @@ package struct JobReplay: LoopReplay {
     /// A replay prints no reasons, and only the first estimate of each job.
     package var analysisDetail: PlanDetail {
         guard self.cloud == nil, self.script == nil else { return .reasons }
-        return self.attempts.keys.contains { self.outcomes[$0].lacksEstimate } ? .starts : .queue
+        if self.attempts.keys.contains(where: { self.outcomes[$0].lacksEstimate }) { return .starts }
+        return self.loop.configuration.planner.queue.moves == .never ? .pending : .queue
     }
 
     package mutating func perform(_ action: PoolAction) {

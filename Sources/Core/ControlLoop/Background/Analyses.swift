@@ -1,3 +1,5 @@
+import SchedulingCycle
+
 /// Knows whether an analysis is wanted, and which result is awaited.
 ///
 /// An analysis stays wanted until one that began after the last change has been published. So a lost result needs no

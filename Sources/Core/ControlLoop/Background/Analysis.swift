@@ -53,7 +53,7 @@ package struct AnalysisRequest: Sendable {
     let isNews: Bool
     let time: Instant
 
-    /// - Parameter detail: At least `queue`. Purchases, bookings and pods with a gate need `reasons`.
+    /// - Parameter detail: At least `pending`. Moves need `queue`. Purchases, bookings and pods with a gate need `reasons`.
     /// - Complexity: At least one plan of the whole cluster.
     package func run(detail: PlanDetail = .reasons) -> Analysis {
         var loop = self.loop

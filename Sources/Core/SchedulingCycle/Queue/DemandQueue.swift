@@ -1,16 +1,11 @@
-import PlacementSolver
-import SchedulingModel
-
 /// Decides which pods and gangs may try in each round of a cycle, and in which order.
 ///
 /// Protocol of use: 1. `takeRound` empties the queue; 2. `requeue` adds the units that deserve another try.
 struct DemandQueue {
     private var units: [DemandUnit]
 
-    /// - Parameter isAdmitted: Whether a unit takes part in the cycle.
-    init(_ state: inout SolverState, _ rules: QueueRules, isAdmitted: (DemandUnit) -> Bool) {
-        self.units = DemandUnit.all(&state, rules).filter(isAdmitted).sorted { $0.precedes($1) }
-    }
+    /// - Parameter units: In the order of packing.
+    init(_ units: [DemandUnit]) { self.units = units }
 
     var isEmpty: Bool { self.units.isEmpty }
     var lowestPriority: Int? { self.units.last?.priority }

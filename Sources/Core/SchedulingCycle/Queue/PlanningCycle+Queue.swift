@@ -12,35 +12,43 @@ extension PlanningCycle {
     /// The most different workloads that are tried on emptied nodes. The others are assumed to fit there.
     private static let emptiedTrialLimit = 256
 
+    /// Lists the gangs and the pods with devices that this plan leaves waiting.
+    ///
     /// Call it after the reserved pods have been withdrawn, and after `plan.pending` is filled in.
     mutating func addQueue(to plan: inout Plan) {
         guard self.rules.now > 0, !plan.pending.isEmpty else { return }
-        var waiting = self.waitingInOrder(preempting: Set(plan.preemptions.flatMap(\.reservations).map(\.pod)))
+        let units: [DemandUnit] = self.demand.filter { unit in
+            (unit.singlePod == nil || unit.ticket.thousandths != 0)
+                && unit.pods.contains { self.state.node(of: $0) == nil }
+        }
+        plan.reviewSeconds = self.reviewSeconds(for: units)
+        guard self.configuration.detail >= .queue else { return }
+        var waiting = self.inOrder(units, preempting: Set(plan.preemptions.flatMap(\.reservations).map(\.pod)))
         self.findObstacles(&waiting)
-        plan.queue = waiting.map { self.entry($0) }
+        plan.queue = self.entries(of: waiting)
         self.addStarts(of: waiting, to: &plan.queue)
-        var times = waiting.compactMap { self.rules.nextReviewSeconds(of: $0.unit.ticket) }
-        if self.rules.policy.minRunSeconds > 0, let top = waiting.first?.unit.priority {
+    }
+
+    /// See `Plan.reviewSeconds`.
+    private func reviewSeconds(for waiting: [DemandUnit]) -> Int64? {
+        var times = waiting.compactMap { self.rules.nextReviewSeconds(of: $0.ticket) }
+        if self.rules.policy.minRunSeconds > 0, let top = waiting.first?.priority {
             let isShared = !self.rules.policy.guarantees.isEmpty
             times += self.snapshot.pods.filter { $0.isEvictable && ($0.priority < top || isShared) }.compactMap(
                 self.rules.endOfProtection)
         }
         times += self.holds.all.flatMap(\.awaited).compactMap { self.snapshot.pods[$0].runTime.borrowedUntilSeconds }
-        plan.reviewSeconds = times.filter { $0 > self.rules.now }.min()
+        return times.filter { $0 > self.rules.now }.min()
     }
 
-    /// The workloads with devices and the gangs that this plan leaves waiting, as they would start if capacity came.
-    private mutating func waitingInOrder(preempting: Set<PodKey>) -> [Waiting] {
+    /// The workloads as they would start if capacity came.
+    private mutating func inOrder(_ waiting: [DemandUnit], preempting: Set<PodKey>) -> [Waiting] {
         let holders = Set(self.holds.all.map(\.unit.subject))
-        var queue = DemandQueue(&self.state, self.rules) { _ in true }
+        var queue: DemandQueue = DemandQueue(waiting)
         var ordered: [Waiting] = []
-        for (_, tier) in queue.takeRound() {
-            let units = tier.compactMap { unit -> DemandUnit? in
-                if case .pod = unit.subject, unit.ticket.thousandths == 0 { return nil }
-                return unit.pods.contains { self.state.node(of: $0) == nil } ? unit : nil
-            }
+        for (_, units) in queue.takeRound() {
             func preempts(_ unit: DemandUnit) -> Bool {
-                unit.pods.contains { preempting.contains(self.snapshot.pods[$0].key) }
+                !preempting.isEmpty && unit.pods.contains { preempting.contains(self.snapshot.pods[$0].key) }
             }
             let order = self.order(of: units)
             let all = order.turns(self.rules.policy.order == .size ? nil : self.shares(for: order.owed + order.others))
@@ -71,7 +79,10 @@ extension PlanningCycle {
         var open = waiting.indices.filter { waiting[$0].obstacle == nil && !holders.contains(waiting[$0].unit.subject) }
         guard !open.isEmpty else { return }
         var state = self.state
-        let begun = Set(open.map { waiting[$0].unit.subject })
+        var waits: [Bool] = Array(repeating: false, count: state.groups.groups.count)
+        for position in open {
+            if case .group(let top) = waiting[position].unit.subject { waits[top] = true }
+        }
         let pods = self.snapshot.pods
         var trialsLeft = Self.emptiedTrialLimit
         // Nothing is known about the successors of moved pods until these are gone.
@@ -79,8 +90,9 @@ extension PlanningCycle {
         let obstacles: [ExpectedStart.Obstacle] =
             (successors.isEmpty ? [] : [.awaitsTermination]) + [.heldForGood, .doesNotFit]
         for obstacle in obstacles where !open.isEmpty {
-            // The running members of a waiting gang stay, because they count towards its minimum.
-            for pod in pods.indices where !begun.contains(.group(state.groups.topGroupByPod[pod])) {
+            for pod in pods.indices where state.node(of: pod) != nil {
+                // The running members of a waiting gang stay, because they count towards its minimum.
+                if case let top = state.groups.topGroupByPod[pod], top >= 0, waits[top] { continue }
                 if obstacle != .doesNotFit ? !pods[pod].runsForGood : !pods[pod].isDaemonOrStaticPod {
                     state.release(pod)
                 }
@@ -96,7 +108,7 @@ extension PlanningCycle {
             open = open.filter { position in
                 guard self.topologyWait(of: waiting[position], in: state, &idle) == nil else { return false }
                 let unit = waiting[position].unit
-                let key = WorkloadKey(unit, &state)
+                let key = unit.key(in: &state)
                 if let fits = key.flatMap({ known[$0] }) { return !fits }
                 guard trialsLeft > 0 else { return false }
                 trialsLeft -= 1
@@ -108,16 +120,23 @@ extension PlanningCycle {
         }
     }
 
-    private func entry(_ waiting: Waiting) -> QueueEntry {
-        let pods = waiting.unit.pods.filter { self.state.node(of: $0) == nil }.sorted().map { self.snapshot.pods[$0] }
-        let since = waiting.unit.ticket.sinceSeconds
-        var entry = QueueEntry(
-            group: waiting.unit.group(in: self.state), pods: pods.map(\.key),
-            owner: pods.first.map(self.rules.policy.owner(of:)) ?? "", priority: Int32(clamping: waiting.unit.priority),
-            deviceCount: pods.reduce(0) { $0 + $1.deviceCount }, waitingSinceSeconds: since < .max ? since : nil,
-            start: .unknown(waiting.obstacle ?? .noRunTimes))
-        entry.cannotReserve =
-            waiting.obstacle == nil && self.rules.isOverdue(waiting.unit.ticket) && self.isForeign(waiting.unit)
-        return entry
+    private func entries(of queue: [Waiting]) -> [QueueEntry] {
+        let all: [PodState] = self.snapshot.pods
+        return queue.map { waiting in
+            var pods: [Int] = waiting.unit.pods
+            pods.removeAll { self.state.node(of: $0) != nil }
+            pods.sort()
+            let since = waiting.unit.ticket.sinceSeconds
+            var entry = QueueEntry(
+                group: waiting.unit.group(in: self.state), pods: pods.map { all[$0].key },
+                owner: pods.first.map { self.rules.policy.owner(of: all[$0]) } ?? "",
+                priority: Int32(clamping: waiting.unit.priority),
+                deviceCount: pods.reduce(0) { $0 + all[$1].deviceCount },
+                waitingSinceSeconds: since < .max ? since : nil,
+                start: .unknown(waiting.obstacle ?? .noRunTimes))
+            entry.cannotReserve =
+                waiting.obstacle == nil && self.rules.isOverdue(waiting.unit.ticket) && self.isForeign(waiting.unit)
+            return entry
+        }
     }
 }

@@ -87,7 +87,7 @@ extension PlanningCycle {
         guard !excess.isEmpty, let time = self.rules.reclaimSeconds(of: unit.ticket),
             time <= self.rules.now || self.configuration.detail > .decisions || self.mayPreemptNow(unit),
             self.preemption.steps.allowance(for: unit.subject) > 0,
-            !self.isAlreadySatisfied(unit), case let key = WorkloadKey(unit, &self.state),
+            !self.isAlreadySatisfied(unit), case let key = unit.key(in: &self.state),
             key.map(self.guarantees.hopeless.contains) != true
         else { return false }
         let plain = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
