@@ -40,15 +40,15 @@ struct PlanningCycle {
     /// A cycle that explains and reports nothing. It keeps no second state, so its decisions copy no table.
     init(deciding state: consuming SolverState, _ configuration: PlannerConfiguration, atSeconds now: Int64) {
         self.rules = QueueRules(configuration, atSeconds: now)
-        self.state = consume state
-        self.state.nowSeconds = now
-        self.state.compileShapesOfDemand()
-        self.state.forecastBatch()
+        state.nowSeconds = now
+        state.compileShapesOfDemand()
+        state.forecastBatch()
         self.configuration = configuration
         self._facts = Self.noFacts
         self.explainer = .silent
-        self.preemption = PreemptionRecord(self.state.snapshot, configuration)
-        self.reservations = Reservations(self.state, awaitsTermination: configuration.preempts)
+        self.preemption = PreemptionRecord(state.snapshot, configuration)
+        self.reservations = Reservations(state, awaitsTermination: configuration.preempts)
+        self.state = consume state
     }
 
     var snapshot: ClusterSnapshot { _read { yield self.state.snapshot } }
@@ -111,6 +111,7 @@ struct PlanningCycle {
     /// pods where they disturb the fill plan least.
     mutating func packed(_ units: ArraySlice<DemandUnit>) -> [DemandUnit] {
         defer { self.state.forgetFillPlan() }
+        guard !units.isEmpty else { return [] }
         var isPlanDue = self.configuration.computesFillPlans
         var others: [DemandUnit] = []
         for (position, unit) in zip(units.indices, units) {

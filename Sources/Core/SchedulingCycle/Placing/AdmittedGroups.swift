@@ -14,6 +14,7 @@ struct AdmittedGroups: Sendable {
         _ changes: inout SnapshotChanges, of snapshot: ClusterSnapshot, activeGangs: Set<PodGroupKey>,
         _ directory: WorkloadDirectory
     ) {
+        guard !self.outdated.isEmpty || activeGangs != self.activeGangs else { return }
         let keys = self.outdated.union(activeGangs.symmetricDifference(self.activeGangs))
         (self.activeGangs, self.outdated) = (activeGangs, [])
         for gang in Set(keys.map(directory.gangs.gang(of:))) {

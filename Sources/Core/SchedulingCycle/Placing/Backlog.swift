@@ -92,6 +92,7 @@ struct Backlog: Sendable {
     mutating func takeDue(
         podLimit: Int, _ shares: OwnerShares, _ rules: QueueRules, fittingCount: (WorkloadForm) -> Int
     ) -> (taken: [Workload], priorityLeft: Int32?) {
+        guard !self.due.isEmpty else { return ([], nil) }
         var queues: [(form: WorkloadForm, entries: [Entry], hasMore: Bool)] = []
         for (form, podCount) in self.due {
             guard let queue = self.queues[form], case let fitting = fittingCount(form), fitting > 0 else {

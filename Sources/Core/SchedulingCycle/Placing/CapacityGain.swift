@@ -44,9 +44,11 @@ struct CapacityGain: Sendable {
     ///
     /// - Complexity: O(*f* · *g* + *r* · *n*), *f* forms, *g* changed nodes, *r* distinct requests, *n* nodes.
     func helped(
-        among forms: some Sequence<WorkloadForm>, in state: SolverState, _ free: inout FreeAmounts
+        among forms: some Sequence<WorkloadForm>, in snapshot: ClusterSnapshot, _ free: FreeAmounts
     ) -> [WorkloadForm] {
-        let nodes = self.nodes.compactMap { state.snapshot.nodeIndex(of: $0) }
+        let (nodes, states): ([Int], [NodeState]) = (
+            snapshot.nodeIndexes(of: Array(self.nodes)).compactMap(\.self), snapshot.nodes
+        )
         return forms.filter { form in
             let isAffected =
                 switch form.dependence {
@@ -55,7 +57,7 @@ struct CapacityGain: Sendable {
                 case .ownNodes:
                     nodes.contains { node in
                         free.podCount(form.leastRequests, on: node) > 0
-                            && Self.allows(form, on: state.snapshot.nodes[node])
+                            && Self.allows(form, on: states[node])
                     }
                 }
             return (isAffected || self.isEverywhere) && free.workloadCount(form) > 0
@@ -69,7 +71,9 @@ struct CapacityGain: Sendable {
 }
 
 /// The amounts that are free on each node, or will be when the terminating pods are gone.
-struct FreeAmounts {
+///
+/// It is a class so that closures do not copy its state. Drop it before that state changes.
+final class FreeAmounts {
     private let state: SolverState
     private let terminatingByNode: [Int?: [Int]]
     private var byResource: [ResourceName: [Int64]] = [:]
@@ -81,7 +85,7 @@ struct FreeAmounts {
     }
 
     /// An upper bound on the number of workloads of the form that fit in the cluster.
-    mutating func workloadCount(_ form: WorkloadForm) -> Int { self.podCount(form.leastRequests) / form.leastPodCount }
+    func workloadCount(_ form: WorkloadForm) -> Int { self.podCount(form.leastRequests) / form.leastPodCount }
 
     /// An upper bound on the number of pods with these requests that fit on the node.
     func podCount(_ requests: ResourceAmounts, on node: Int) -> Int {
@@ -91,7 +95,7 @@ struct FreeAmounts {
     }
 
     /// An upper bound on the number of pods with these requests that fit in the cluster.
-    mutating func podCount(_ requests: ResourceAmounts) -> Int {
+    func podCount(_ requests: ResourceAmounts) -> Int {
         if let known = self.podCounts[requests] { return known }
         var counts = [Int](repeating: Int(Int32.max), count: self.state.nodeCount)
         for entry in requests.entries {
@@ -113,7 +117,7 @@ struct FreeAmounts {
         }
     }
 
-    private mutating func amounts(of resource: ResourceName) -> [Int64] {
+    private func amounts(of resource: ResourceName) -> [Int64] {
         if let known = self.byResource[resource] { return known }
         var amounts = self.state.freeAmounts(of: resource)
         for case let node? in self.terminatingByNode.keys { amounts[node] = self.amount(of: resource, on: node) }

@@ -97,12 +97,15 @@ package struct Placer: Sendable {
                 all.filter { known[$0.key] != $0 }, Array(Set(known.keys).subtracting(all.map(\.key)))
             )
         }
+        guard !changed.isEmpty || !removed.isEmpty else { return }
         let gangs = self.directory.replaceGroups(by: changed, removing: removed)
         for gang in gangs { self.activate(.gang(gang)) }
         self.admittedGroups.noteChange(of: gangs)
     }
 
     private mutating func noteNodes(_ changes: SnapshotChanges) {
+        if changes.topology != nil { self.gain.noteEverywhere() }
+        guard !changes.nodes.isEmpty || !changes.removedNodes.isEmpty else { return }
         let known = self.state.snapshot
         let named: [(NodeName, NodeState?)] =
             changes.nodes.map { ($0.name, $0) } + changes.removedNodes.map { ($0, nil) }
@@ -114,7 +117,6 @@ package struct Placer: Sendable {
             if let old, old.labels != new?.labels || old.isSpot != new?.isSpot { self.gain.noteEverywhere() }
         }
         if !changes.nodes.isEmpty { self.keeper.wantCandidates() }
-        if changes.topology != nil { self.gain.noteEverywhere() }
     }
 
     /// Records a new, changed or removed pod, and adds it to `facts` if the solver's state has to follow.
@@ -295,8 +297,8 @@ package struct Placer: Sendable {
         if !rules.policy.guarantees.isEmpty, !self.gain.nodes.isEmpty { self.keeper.wantCandidates() }
         var due: (taken: [Workload], priorityLeft: Int32?) = ([], nil)
         if self.backlog.hasDueWorkloads || !self.gain.isEmpty && !self.backlog.isEmpty {
-            var free = FreeAmounts(self.state)
-            self.backlog.makeDue(self.gain.helped(among: self.backlog.forms, in: self.state, &free))
+            let free: FreeAmounts = FreeAmounts(self.state)
+            self.backlog.makeDue(self.gain.helped(among: self.backlog.forms, in: self.state.snapshot, free))
             due = self.backlog.takeDue(podLimit: Self.retriedPodLimit, self.shares, rules) { free.workloadCount($0) }
         }
         due.taken += self.keeper.takeCandidates(from: &self.backlog, self.shares, rules)
@@ -307,9 +309,11 @@ package struct Placer: Sendable {
     private func overtakingWorkloads(of priority: Int32) -> [Workload] {
         guard self.heldRounds < Self.heldRoundLimit else { return [] }
         return self.active.filter { workload in
-            self.directory.unboundPods(of: workload).allSatisfy { pod in
-                pod.priority < priority && pod.nominatedNode == nil && self.plannedNodes[pod.key] == nil
-            }
+            // The directory would first have to collect the members of a gang.
+            !self.admitted[workload].contains { $0.priority >= priority }
+                && self.directory.unboundPods(of: workload).allSatisfy { pod in
+                    pod.priority < priority && pod.nominatedNode == nil && self.plannedNodes[pod.key] == nil
+                }
         }
     }
 

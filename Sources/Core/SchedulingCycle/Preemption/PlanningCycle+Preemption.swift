@@ -43,6 +43,10 @@ extension PlanningCycle {
     mutating func preempting(_ units: [DemandUnit]) -> [DemandUnit] {
         guard self.configuration.preempts else { return units }
         return units.filter { unit in
+            // Most of a backlog outranks no pod, and has none to wait for.
+            if !self.reservations.hasLeavingPods, unit.priority <= Int(self.preemption.lowestPriority ?? .max) {
+                return true
+            }
             guard case .group = unit.subject else { return !self.reserveRoom(for: unit) }
             // Every part is tried, also after one has got its capacity.
             return unit.independentParts(in: self.state).count { self.reserveRoom(for: $0) } == 0

@@ -65,30 +65,36 @@ struct NodeHolds {
 
     /// The nodes on which a pod with devices of the unit could run if they were empty.
     mutating func suitableNodes(of unit: DemandUnit, in state: inout SolverState) -> NodeBitset {
-        var nodes = NodeBitset(capacity: state.nodeCount)
-        var seen: Set<Int> = []
-        for pod in unit.pods where unit.ticket.thousandths == 0 || state.snapshot.pods[pod].deviceCount > 0 {
-            let shape = state.shapeIdentity(of: pod)
-            guard seen.insert(shape).inserted else { continue }
-            let suitable = self.suitableByShape[shape] ?? state.suitableNodes(of: pod)
-            self.suitableByShape[shape] = suitable
-            nodes.formUnion(suitable)
+        var nodes: NodeBitset?
+        var (lastShape, seen): (Int?, Set<Int>) = (nil, [])
+        for pod in unit.pods {
+            let shape: Int = state.shapeIdentity(of: pod)
+            guard exchange(&lastShape, with: shape) != shape, nodes == nil || seen.insert(shape).inserted,
+                unit.ticket.thousandths == 0 || state.snapshot.pods[pod].deviceCount > 0
+            else { continue }
+            if let known = self.suitableByShape[shape] {
+                nodes.formUnion(known)
+            } else {
+                let suitable: NodeBitset = state.suitableNodes(of: pod)
+                self.suitableByShape[shape] = suitable
+                nodes.formUnion(suitable)
+            }
         }
-        return nodes
+        return nodes ?? NodeBitset(capacity: state.nodeCount)
     }
 
     /// Whether earlier reservations leave no node whose pods the unit may wait for.
     mutating func areAhead(of unit: DemandUnit, in state: inout SolverState) -> Bool {
-        self.claimed.map(self.suitableNodes(of: unit, in: &state).isSubset(of:)) ?? false
+        guard let claimed else { return false }
+        return self.suitableNodes(of: unit, in: &state).isSubset(of: claimed)
     }
 
     /// The nodes whose pods the unit may wait for.
     ///
     /// - Parameter isExempt: Whether earlier reservations keep the unit only from their own capacity.
     mutating func openNodes(for unit: DemandUnit, isExempt: Bool, in state: inout SolverState) -> [Int] {
-        var nodes: [Int] = []
-        let closed = isExempt ? nil : self.claimed
-        self.suitableNodes(of: unit, in: &state).forEach { if closed?.contains($0) != true { nodes.append($0) } }
+        var nodes: [Int] = self.suitableNodes(of: unit, in: &state).members
+        if !isExempt, let claimed { nodes.removeAll(where: claimed.contains) }
         return nodes
     }
 

@@ -14,12 +14,12 @@ extension PlanningCycle {
         let lasting = hasResuming ? open.filter { self.lasts(self.holds.all[$0.hold], $0.rule) } : []
         var (refusals, openRefusals): ([[Int]: RefusedWorkloads], [[Int]: RefusedWorkloads]) = ([:], [:])
         return units.filter { unit in
-            var lenders = open.filter { self.mayBorrow(unit, from: self.holds.all[$0.hold], $0.rule) }.map(\.hold)
+            var lenders: [Int] = self.lenders(to: unit, among: open)
             if !lenders.isEmpty, self.borrow(for: unit, from: lenders, &refusals[lenders, default: RefusedWorkloads()])
             {
                 return false
             }
-            guard self.deservesOpenLoan(unit) else { return true }
+            guard !lasting.isEmpty, self.deservesOpenLoan(unit) else { return true }
             lenders = lasting.filter { lender in unit.pods.allSatisfy { lender.rule.canRecall(self.snapshot.pods[$0]) }
             }.map(\.hold)
             return lenders.isEmpty
@@ -28,11 +28,24 @@ extension PlanningCycle {
         }
     }
 
+    private func lenders(to unit: DemandUnit, among open: [(hold: Int, rule: WaitRule)]) -> [Int] {
+        var lenders: [Int] = []
+        for index in open.indices {
+            let hold: Int = open[index].hold
+            // Most workloads end here, before the hold is copied.
+            guard self.holds.all[hold].lendsUntilSeconds != nil || self.holds.all[hold].unit.priority > unit.priority
+            else { continue }
+            if self.mayBorrow(unit, from: self.holds.all[hold], open[index].rule) { lenders.append(hold) }
+        }
+        return lenders
+    }
+
     /// Whether the hold's workload is not about to start, so that an open loan is worth a restart.
     private func lasts(_ hold: NodeHolds.Hold, _ rule: WaitRule) -> Bool {
         !hold.cause.isUrgent
-            && rule.blockers(among: hold.awaited.map { self.snapshot.pods[$0] }).contains {
-                $0.runTime.expectedEnd(atSeconds: self.rules.now) ?? .max > self.rules.now
+            && hold.awaited.contains { index in
+                guard let pod = rule.blocker(self.snapshot.pods[index]) else { return false }
+                return pod.runTime.expectedEnd(atSeconds: self.rules.now) ?? .max > self.rules.now
                     + Self.shortestOpenLoanSeconds
             }
     }

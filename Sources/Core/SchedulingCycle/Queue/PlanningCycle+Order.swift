@@ -47,7 +47,7 @@ extension PlanningCycle {
     /// - Returns: The units that have no node yet.
     private mutating func placingLostReplicas(among units: [DemandUnit]) -> [DemandUnit] {
         guard units.contains(where: { $0.ticket.loss != nil }) else { return units }
-        let reserved = Set(units.filter { $0.ticket.loss == nil }.flatMap(self.reservedNodes))
+        let reserved = self.reservedNodes(of: units.filter { $0.ticket.loss == nil })
         let open = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
         return units.filter { $0.ticket.loss == nil || !self.placeWhole($0, on: open) }
     }
@@ -75,7 +75,9 @@ extension PlanningCycle {
             !order.overdue.contains(where: { $0.isNominated && $0.ticket.sinceSeconds < oldest.ticket.sinceSeconds })
         else { return [] }
         let places = self.nominatedPlaces(of: oldest)
-        let residents = Set(places.map(\.node)).sorted().flatMap { self.state.pods(on: $0) }.filter {
+        let residents = NodeBitset(capacity: self.state.nodeCount, members: places.map(\.node)).members.flatMap {
+            self.state.pods(on: $0)
+        }.filter {
             self.snapshot.pods[$0].node != nil
         }
         guard self.reservations.reserve(places, awaiting: residents, in: &self.state) else { return [] }
@@ -94,6 +96,7 @@ extension PlanningCycle {
     /// Under overload the overdue workloads would take all capacity, until every small pod is overdue too. The reserved
     /// nodes still drain, so the oldest workload starts no later than it was told.
     private mutating func placingSmall(_ units: [DemandUnit], aheadOf overdue: [DemandUnit]) -> [DemandUnit] {
+        guard !overdue.isEmpty, units.contains(where: { $0.ticket.smallKind != nil }) else { return units }
         let pods = self.snapshot.pods
         let holders = overdue.filter { $0.isNominated || self.keptReservation(of: $0) != nil }
         // Affinity reaches beyond a node, so a pod on another node could still be in a holder's way.
@@ -104,7 +107,7 @@ extension PlanningCycle {
             return !pods[pod].keepsOthersAway && !self.isForeign(unit)
         }
         guard !small.isEmpty else { return units }
-        let reserved = Set(holders.flatMap { self.reservedNodes(of: $0) })
+        let reserved = self.reservedNodes(of: holders)
         let open = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
         var refusals = RefusedWorkloads()
         var shares = self.currentShares()

@@ -49,21 +49,22 @@ extension PlanningCycle {
     /// Books the unit's reservation of the last round again, without a search.
     private mutating func keepReservation(of unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
         guard self.restsOnReservation(unit), let kept = self.keptReservation(of: unit) else { return false }
-        let places = kept.places.compactMap { place in
-            self.snapshot.podIndex(of: place.pod).flatMap { pod in
-                self.snapshot.nodeIndex(of: place.node).map { (pod, $0) }
-            }
-        }
-        let awaited = kept.awaitedPods.compactMap { self.snapshot.podIndex(of: $0) }
+        let pods: [Int] = self.snapshot.podIndexes(of: kept.places.map(\.pod)).compactMap(\.self)
+        let nodes: [Int] = self.snapshot.nodeIndexes(of: kept.places.map(\.node)).compactMap(\.self)
+        let places: [(pod: Int, node: Int)] = zip(pods, nodes).map { ($0, $1) }
+        let awaited: [Int] = self.snapshot.podIndexes(of: kept.awaitedPods).compactMap(\.self)
         // An awaited pod may have lost a node that the last round gave it, or be stuck terminating by now.
-        guard places.count == kept.places.count, !awaited.contains(where: { self.isWaiting($0) }) else { return false }
+        guard places.count == kept.places.count, !self.isAnyWaiting(awaited) else { return false }
         guard !awaited.contains(where: { self.snapshot.pods[$0].isTerminationOverdue }) else { return false }
         let lost = self.survivors.filter { Set($0.value).isSubset(of: awaited) }.keys.sorted()
         return self.hold(ReservationSearch.Result(places: places, awaited: awaited + lost), for: unit, becauseOf: cause)
     }
 
-    private func isWaiting(_ pod: Int) -> Bool {
-        self.snapshot.pods[pod].node == nil && (self.state.node(of: pod) == nil || self.reservations.pods.contains(pod))
+    private func isAnyWaiting(_ pods: [Int]) -> Bool {
+        for pod in pods where self.snapshot.pods[pod].node == nil {
+            if self.state.node(of: pod) == nil || self.reservations.pods.contains(pod) { return true }
+        }
+        return false
     }
 
     /// Whether the unit may reserve however many others have: it is urgent, or has a reservation already.
@@ -83,12 +84,17 @@ extension PlanningCycle {
             && unit.pods.contains { self.configuration.foreignPods.contains(self.snapshot.pods[$0].key) }
     }
 
-    /// The nodes of the unit's last reservation, and those to which its pods are nominated.
-    func reservedNodes(of unit: DemandUnit) -> [Int] {
-        let nominated = unit.pods.compactMap { self.snapshot.pods[$0].nominatedNode }
-        return ((self.keptReservation(of: unit)?.nodes ?? []) + nominated).compactMap {
-            self.snapshot.nodeIndex(of: $0)
+    /// The nodes of the units' last reservations, and those to which their pods are nominated.
+    func reservedNodes(of units: [DemandUnit]) -> NodeBitset {
+        var names: Set<NodeName> = Set(minimumCapacity: units.first?.pods.count ?? 0)
+        for unit in units {
+            if let kept = self.keptReservation(of: unit) { names.formUnion(kept.places.map(\.node)) }
+            for pod in unit.pods {
+                if let name = self.snapshot.pods[pod].nominatedNode { names.insert(name) }
+            }
         }
+        return NodeBitset(
+            capacity: self.state.nodeCount, members: self.snapshot.nodeIndexes(of: Array(names)).compactMap(\.self))
     }
 
     func nominatedPlaces(of unit: DemandUnit) -> [(pod: Int, node: Int)] {
@@ -98,9 +104,14 @@ extension PlanningCycle {
     }
 
     func keptReservation(of unit: DemandUnit) -> Reservation? {
-        self.memory.reservations.first { reservation in
-            (reservation.places.first?.pod).flatMap { self.snapshot.podIndex(of: $0) }.map(unit.pods.contains) ?? false
+        for index in self.memory.reservations.indices where !self.memory.reservations[index].places.isEmpty {
+            if let pod = self.snapshot.podIndex(of: self.memory.reservations[index].places[0].pod),
+                unit.pods.contains(pod)
+            {
+                return self.memory.reservations[index]
+            }
         }
+        return nil
     }
 
     /// - Returns: Whether the unit, which does not fit now, got a reservation.
@@ -111,20 +122,26 @@ extension PlanningCycle {
     }
 
     mutating func search(for unit: DemandUnit) -> ReservationSearch.Result? {
-        let favoured = Set(self.reservedNodes(of: unit))
+        let favoured: NodeBitset = self.reservedNodes(of: [unit])
         var search = ReservationSearch(
-            unit: unit, rules: self.rules, favoured: favoured, reserved: Set(self.reservations.pods),
+            unit: unit, rules: self.rules, favoured: favoured, reserved: PodBitset(self.reservations.pods),
             survivors: unit.isBegun ? [:] : self.survivors, rule: self.waitRule(for: unit),
             hasRivals: !self.configuration.foreignPods.isEmpty)
         let nodes = self.holds.openNodes(for: unit, isExempt: self.isExemptFromLimit(unit), in: &self.state)
-        let isNew = self.keptReservation(of: unit) == nil
-        let near = isNew ? [] : favoured.union(self.memory.changedNodes.compactMap { self.snapshot.nodeIndex(of: $0) })
-        guard let found = self.run(search, first: nodes.filter(near.contains), then: nodes) else { return nil }
-        let awaited = found.awaited.map { self.snapshot.pods[$0] }.filter { !$0.isLeaving }
-        guard !awaited.isEmpty, awaited.allSatisfy(search.rule.canEvict) else { return found }
+        var near: [Int] = []
+        if self.keptReservation(of: unit) != nil {
+            var known: NodeBitset = favoured
+            for case let node? in self.snapshot.nodeIndexes(of: Array(self.memory.changedNodes)) { known.insert(node) }
+            near = nodes.filter(known.contains)
+        }
+        guard let found = self.run(search, first: near, then: nodes) else { return nil }
+        let pods: [PodState] = self.snapshot.pods
+        guard found.awaited.allSatisfy({ pods[$0].isLeaving || search.rule.canEvict(pods[$0]) }),
+            found.awaited.contains(where: { !pods[$0].isLeaving })
+        else { return found }
         // The search for victims has just failed, so these pods cannot be evicted after all. They must end.
         search.rule.eviction = nil
-        return self.run(search, first: nodes.filter(near.contains), then: nodes)
+        return self.run(search, first: near, then: nodes)
     }
 
     /// Searches the few `near` nodes, and all `nodes` only if the workload cannot keep its own. It would otherwise take a
@@ -162,19 +179,21 @@ extension PlanningCycle {
         }
         if case .group(let top) = unit.subject { self.state.takeOverExclusiveDomains(top) }
         let running = self.replacingLostMembers(in: found.awaited)
-        let awaited = self.waitRule(for: unit).blockers(among: running.map { self.snapshot.pods[$0] })
-        let ends = awaited.map { $0.runTime.expectedEnd(atSeconds: self.rules.now) }
-        let startsSoon = zip(awaited, ends).allSatisfy { pod, end in
+        let rule: WaitRule = self.waitRule(for: unit)
+        var (lastEnd, startsSoon): (Int64?, Bool) = (nil, true)
+        for index in running {
+            guard let pod = rule.blocker(self.snapshot.pods[index]) else { continue }
+            let end: Int64? = pod.runTime.expectedEnd(atSeconds: self.rules.now)
+            if let end { lastEnd = max(end, lastEnd ?? end) }
             // The age of a pod says less than a stated end.
-            let seconds =
-                end.map { $0 - self.rules.now } ?? self.rules.assumedSeconds(of: pod) / 4
-            return seconds <= Self.longDrainSeconds
+            let seconds: Int64 = end.map { $0 - self.rules.now } ?? self.rules.assumedSeconds(of: pod) / 4
+            if seconds > Self.longDrainSeconds { startsSoon = false }
         }
         self.holds.add(
             NodeHolds.Hold(
                 unit: unit, cause: cause, standIn: self.snapshot.pods[unit.pods[0]].standIn,
                 pods: found.places.map(\.pod), nodes: found.places.map(\.node), awaited: running,
-                lendsUntilSeconds: ends.compactMap(\.self).max()), startsSoon: startsSoon, in: &self.state)
+                lendsUntilSeconds: lastEnd), startsSoon: startsSoon, in: &self.state)
         return true
     }
 
@@ -204,7 +223,7 @@ extension PlanningCycle {
             guard hold.cause != .preemption else { return reservation }
             reservation.borrowers = hold.borrowers.map { self.snapshot.pods[$0].key }
             reservation.lateBorrowers = self.waitRule(for: hold.unit).lateBorrowers(
-                among: hold.awaited.map { self.snapshot.pods[$0] }, atSeconds: self.rules.now)
+                among: hold.awaited, in: self.snapshot.pods, atSeconds: self.rules.now)
             reservation.lendsUntilSeconds = hold.lendsUntilSeconds
             reservation.standIn = hold.standIn
             return reservation

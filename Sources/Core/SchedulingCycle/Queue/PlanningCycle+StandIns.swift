@@ -28,7 +28,7 @@ extension PlanningCycle {
     ///
     /// Such a gang loses nothing: if a member fails, its successor goes before the unit.
     mutating func reserveAfterSpares(for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
-        var test = EndingTest(reserved: Set(self.reservations.pods))
+        var test = EndingTest(reserved: PodBitset(self.reservations.pods))
         let spares = self.holds.all.filter { $0.cause == .spare && $0.unit.priority <= unit.priority }.map { hold in
             (hold: hold, members: self.runningMembers(beside: hold))
         }.filter { !$0.members.isEmpty && $0.members.allSatisfy { test.willEnd($0, in: self.state) } }
@@ -91,7 +91,7 @@ extension PlanningCycle {
     private mutating func reserve(forStandIns unit: DemandUnit) {
         guard let standIn = self.snapshot.pods[unit.pods[0]].standIn else { return }
         let rule = self.waitRule(for: unit)
-        let reserved = Set(self.reservations.pods)
+        let reserved = PodBitset(self.reservations.pods)
         var test = EndingTest(reserved: reserved)
         let nodes = unit.pods.map { self.snapshot.pods[$0].nominatedNode.flatMap(self.snapshot.nodeIndex) }
         // For each node, the pods that the stand-ins may wait for. The one to wait for first is last.

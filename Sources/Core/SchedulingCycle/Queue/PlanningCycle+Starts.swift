@@ -128,7 +128,7 @@ extension PlanningCycle {
             if let until = self.holds.borrowedUntilSeconds[index] { pod.runTime.borrowedUntilSeconds = until }
             return pod
         }
-        let awaited = self.waitRule(for: hold.unit).blockers(among: pods)
+        let awaited = pods.compactMap(self.waitRule(for: hold.unit).blocker)
         func end(_ pod: PodState) -> Int64 {
             pod.runTime.expectedEnd(atSeconds: now)
                 ?? now.addingSaturated(self.rules.assumedSeconds(of: pod))

@@ -31,7 +31,11 @@ struct QueueTicket: Hashable, Sendable {
         if hasLostMembers { self.standing = .resumes }
         self.goesBeforeJobs = !policy.guarantees.isEmpty && pods.allSatisfy(\.goesBeforeJobs)
         let isFair = policy.order == .fair
-        self.owner = isFair ? pods.min { $0.key < $1.key }.map(policy.owner(of:)) ?? "" : ""
+        // Without a label only the namespace counts, which is quicker to compare.
+        let hasLabel: Bool = policy.ownerLabel != nil
+        let first: PodState? =
+            isFair ? pods.min { hasLabel ? $0.key < $1.key : $0.key.namespace < $1.key.namespace } : nil
+        self.owner = first.map(policy.owner(of:)) ?? ""
         var (runSeconds, lacksRunTime, hasService) = (Int64(0), false, false)
         for pod in pods {
             let (runTime, standing) = (pod.runTime, pod.queueStanding)

@@ -20,9 +20,9 @@ struct ReservationSearch {
     let unit: DemandUnit
     let rules: QueueRules
     /// The nodes that the workload has reserved so far. They win ties.
-    let favoured: Set<Int>
+    let favoured: NodeBitset
     /// Pods that are booked for other waiting workloads.
-    let reserved: Set<Int>
+    let reserved: PodBitset
     /// The stand-ins of lost members, each with the running members of its gang.
     /// A stand-in's capacity is free when these have ended.
     let survivors: [Int: [Int]]
@@ -173,14 +173,16 @@ struct ReservationSearch {
         let top = state.groups.topGroupByPod[self.unit.pods[0]]
         let needsDomain =
             top >= 0 && state.groups.subtree(of: top).contains { state.groups.groups[$0].requiredAxis != nil }
+        var pods: [(pod: Int, size: Int, seconds: Int64, isStated: Bool)] = []
+        ending.reserveCapacity(2 * nodes.count)
         for node in nodes.sorted() {
             let rackUse = needsDomain ? -state.emptyNodeCount(inRackOf: node) : 0
-            let pods = state.pods(on: node).compactMap {
-                pod -> (pod: Int, size: Int, seconds: Int64, isStated: Bool)? in
-                self.wait(for: pod, state, &test).map {
-                    (pod, state.snapshot.pods[pod].deviceThousandths, $0.seconds, $0.isStated)
-                }
-            }.sorted { lhs, rhs in
+            pods.removeAll(keepingCapacity: true)
+            for pod in state.pods(on: node) {
+                guard let (seconds, isStated) = self.wait(for: pod, state, &test) else { continue }
+                pods.append((pod, state.snapshot.pods[pod].deviceThousandths, seconds, isStated))
+            }
+            pods.sort { lhs, rhs in
                 if (lhs.size == 0) != (rhs.size == 0) { return rhs.size == 0 }
                 // Equal pods stay in key order.
                 return (lhs.seconds, rhs.size) < (rhs.seconds, lhs.size)
@@ -197,7 +199,8 @@ struct ReservationSearch {
                 ending.append(Ending(pod: pod, node: node, rank: (size == 0 ? 1 : 0, wait, isNew, rackUse, busyness)))
             }
         }
-        return ending.sorted { $0.rank < $1.rank }
+        ending.sort { $0.rank < $1.rank }
+        return ending
     }
 
     /// How long the pod is expected to hold its capacity. Nil if the workload may not wait for it.
@@ -222,16 +225,17 @@ struct ReservationSearch {
     private func keepingNominations(
         _ places: [(pod: Int, node: Int)], _ state: inout SolverState
     ) -> [(pod: Int, node: Int)] {
-        guard let first = places.first?.pod, let shape = state.independentShape(of: first),
+        guard places.count > 1, let first = places.first?.pod, let shape = state.independentShape(of: first),
             places.allSatisfy({
                 state.groups.leafByPod[$0.pod] == state.groups.leafByPod[first]
                     && state.independentShape(of: $0.pod) == shape
             })
         else { return places }
-        var openCounts = Dictionary(places.map { ($0.node, 1) }, uniquingKeysWith: +)
+        var openCounts: [Int32] = Array(repeating: 0, count: state.nodeCount)
+        for place in places { openCounts[place.node] += 1 }
         func take(_ node: Int) -> Bool {
-            guard let count = openCounts[node], count > 0 else { return false }
-            openCounts[node] = count - 1
+            guard openCounts[node] > 0 else { return false }
+            openCounts[node] -= 1
             return true
         }
         let kept = places.map { place in

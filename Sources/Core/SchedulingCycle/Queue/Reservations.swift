@@ -23,7 +23,7 @@ struct Reservations {
     private(set) var patientPods: [Int] = []
 
     /// - Parameter awaitsTermination: Whether the capacity of terminating pods can be reserved for pending pods.
-    init(_ facts: SolverState, awaitsTermination: Bool) {
+    init(_ facts: borrowing SolverState, awaitsTermination: Bool) {
         let pods = facts.snapshot.pods
         self.leaving = awaitsTermination ? Set(facts.terminatingPods().filter { pods[$0].isLeaving }) : []
         self.hasTerminatingPods = !self.leaving.isEmpty

@@ -136,17 +136,27 @@ struct StatedSchedule {
     }
 
     private static func fits(ofSize size: Int, on nodes: [Node], beside held: [Int: [Held]]) -> [Release] {
-        nodes.flatMap { node, free, releases in
-            let reserved = held[node]?.map(\.release) ?? []
-            var free = free - reserved.reduce(0) { $0 + $1.thousandths }
-            var fits: [Release] = []
-            for release in [Release(thousandths: 0)] + (releases + reserved).sorted(by: Release.precedes) {
-                free += release.thousandths
-                fits += repeatElement(release, count: max(0, free / size))
-                if free > 0 { free %= size }
+        var (fits, releases): ([Release], [Release]) = ([], [])
+        for node in nodes {
+            var free: Int = node.free
+            releases.removeAll(keepingCapacity: true)
+            releases += node.releases
+            for kept in held[node.node] ?? [] {
+                releases.append(kept.release)
+                free -= kept.release.thousandths
             }
-            return fits
-        }.sorted(by: Release.precedes)
+            releases.sort(by: Release.precedes)
+            releases.insert(Release(thousandths: 0), at: 0)
+            for release in releases {
+                free += release.thousandths
+                while free >= size {
+                    fits.append(release)
+                    free -= size
+                }
+            }
+        }
+        fits.sort(by: Release.precedes)
+        return fits
     }
 }
 

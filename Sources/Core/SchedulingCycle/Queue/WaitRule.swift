@@ -11,7 +11,7 @@ struct WaitRule {
     private let lendsFromSeconds: Int64
     private let budgets: [DisruptionBudget]
 
-    init(for unit: DemandUnit, in snapshot: ClusterSnapshot, _ rules: QueueRules, preempts: Bool) {
+    init(for unit: DemandUnit, in snapshot: borrowing ClusterSnapshot, _ rules: QueueRules, preempts: Bool) {
         self.eviction = preempts ? EvictionRule(forGang: unit.pods, in: snapshot.pods, rules) : nil
         self.recallsBorrowers = preempts
         self.priority = unit.priority
@@ -39,33 +39,36 @@ struct WaitRule {
         return pod
     }
 
-    /// The awaited pods that are neither leaving nor possible victims, with the limits of `limiting`.
-    func blockers(among awaited: [PodState]) -> [PodState] {
-        awaited.filter { !$0.isLeaving && !self.canEvict($0) }.map(self.limiting)
-    }
+    /// An awaited pod with the limit of `limiting`. Nil if it is leaving, or a possible victim.
+    func blocker(_ pod: PodState) -> PodState? { pod.isLeaving || self.canEvict(pod) ? nil : self.limiting(pod) }
 
     /// See `Reservation.lateBorrowers`.
-    func lateBorrowers(among awaited: [PodState], atSeconds now: Int64) -> [PodKey] {
-        let blockers = self.blockers(among: awaited)
-        let areLate = blockers.allSatisfy { $0.runTime.borrowedUntilSeconds ?? .max <= now && self.canRecall($0) }
-        return areLate ? blockers.map(\.key).sorted() : []
+    func lateBorrowers(among awaited: [Int], in pods: [PodState], atSeconds now: Int64) -> [PodKey] {
+        var late: [PodKey] = []
+        for index in awaited {
+            guard let pod = self.blocker(pods[index]) else { continue }
+            guard pod.runTime.borrowedUntilSeconds ?? .max <= now, self.canRecall(pod) else { return [] }
+            late.append(pod.key)
+        }
+        return late.sorted()
     }
 }
 
 /// Tells the pods that will end by themselves from the others.
 struct EndingTest {
-    private let reserved: Set<Int>
+    private let reserved: PodBitset
     private var isBegunByGang: [Int: Bool] = [:]
 
     /// - Parameter reserved: The pods that are booked, but do not start yet.
-    init(reserved: Set<Int>) { self.reserved = reserved }
+    init(reserved: PodBitset) { self.reserved = reserved }
 
     /// A service does not end, and neither does a member of a gang that waits for its other members.
     mutating func willEnd(_ pod: Int, in state: SolverState) -> Bool {
         guard !state.snapshot.pods[pod].runsForGood else { return false }
         let top = state.groups.topGroupByPod[pod]
         guard top >= 0 else { return true }
-        let isBegun = self.isBegunByGang[top] ?? (state.isBegun(top) && !self.becomesWhole(top, in: state))
+        if let isBegun = self.isBegunByGang[top] { return !isBegun }
+        let isBegun: Bool = state.isBegun(top) && !self.becomesWhole(top, in: state)
         self.isBegunByGang[top] = isBegun
         return !isBegun
     }

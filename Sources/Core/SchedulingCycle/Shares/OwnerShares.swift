@@ -146,6 +146,7 @@ struct OwnerShares: Sendable {
 
     /// `takeTurns` for units in any order. Units with equal tickets keep their order.
     func offer(_ units: [DemandUnit], starts: (DemandUnit) -> Bool) {
+        guard units.count > 1 else { return units.forEach { _ = starts($0) } }
         let lines = Dictionary(grouping: units, by: \.ticket.owner).values
         self.takeTurns(lines.map { $0.sorted { $0.ticket.precedes($1.ticket) } }, ticket: \.ticket, starts: starts)
     }
@@ -153,8 +154,12 @@ struct OwnerShares: Sendable {
 
 extension Dictionary where Value == Int {
     fileprivate mutating func add(_ amount: Int, to key: Key) {
-        let sum = self[key, default: 0] + amount
-        self[key] = sum == 0 ? nil : sum
+        // One lookup both reads and writes.
+        func add(to value: inout Int?) {
+            let sum: Int = (value ?? 0) + amount
+            value = sum == 0 ? nil : sum
+        }
+        add(to: &self[key])
     }
 }
 

@@ -36,7 +36,7 @@ extension PlanningCycle {
         let resuming = own.filter(isResuming)
         let incomplete = self.placeOverdue(resuming).refused
         self.guarantees.served.formUnion(Set(resuming.map(\.subject)).subtracting(incomplete.map(\.subject)))
-        let reserved = Set(own.flatMap(self.reservedNodes))
+        let reserved = self.reservedNodes(of: own)
         let unreserved = reserved.isEmpty ? nil : NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
         var shares = self.sharesAfterPreemption()
         // Those that have victims or running members already keep their place.
