@@ -10,16 +10,20 @@ extension ControlLoop {
             self.perform(self.scaleDowns.step(self.taintWrites, self.view))
             self.perform(self.moves.step(&self.scaleDowns, self.view))
         }
-        self.perform(self.interruptions.step(self.view))
+        if !self.interruptions.isIdle { self.perform(self.interruptions.step(self.view)) }
         self.stepEvictions(now)
         self.stepLaunches(now)
-        if self.configuration.taintsNodes { self.perform(self.taintWrites.step(self.view, &self.outbox)) }
+        if self.configuration.taintsNodes, !self.taintWrites.isIdle(self.launches, self.scaleDowns, self.interrupted) {
+            self.perform(self.taintWrites.step(self.view, &self.outbox))
+        }
         self.checkpointMarks.step(&self.outbox, now)
         self.launches.settle(in: self.cluster, self.deadNodes)
         if !self.cleanups.isEmpty { self.cleanups.step(self.view, &self.outbox) }
     }
 
-    mutating func markInterruptedPods() { self.perform(self.interruptions.marks(self.view)) }
+    mutating func markInterruptedPods() {
+        if !self.interruptions.isIdle { self.perform(self.interruptions.marks(self.view)) }
+    }
 
     mutating func take(_ notice: InterruptionNotice, _ now: Instant) {
         if self.isLeader { self.perform(self.interruptions.take(notice, self.view)) }

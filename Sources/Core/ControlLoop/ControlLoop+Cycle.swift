@@ -88,15 +88,23 @@ extension ControlLoop {
         guard self.configuration.writesNominations, !isIdle else { return }
         // The closure would copy the whole loop.
         let own: [Preemption] = plan.preemptions.isEmpty ? [] : plan.preemptions.filter(self.isCarriedOutByBerth)
-        let (bindings, reserved) = self.view.admitBorrowers(
-            on: plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.places))
+        self.nominate(plan, preempting: own, delayed: delayed, now)
+        let due: [Preemption] = own.isEmpty ? [] : self.grounds.due(among: own)
+        self.evict(self.preemptions.begin(due, isBlind: self.isBlind, self.configuration, now))
+    }
+
+    private mutating func nominate(_ plan: Plan, preempting own: [Preemption], delayed: [Assignment], _ now: Instant) {
+        var view: ClusterView = self.view
+        let (bindings, reserved) = view.admitBorrowers(
+            on: plan.reservations.filter { $0.cause != .preemption && $0.standIn == nil }.flatMap(\.places))
         for (pod, node) in bindings {
             self.decisions.place(pod, by: Assignment(pod: pod.state.key, node: node), &self.outbox, now)
         }
-        let places: [Assignment] = own.flatMap(\.reservations) + reserved + delayed + self.plannedForOthers(plan)
-        self.holds.nominations.replace(by: places, reserved: reserved, self.view, &self.outbox)
-        let due: [Preemption] = own.isEmpty ? [] : self.grounds.due(among: own)
-        self.evict(self.preemptions.begin(due, isBlind: self.isBlind, self.configuration, now))
+        if !bindings.isEmpty { view = self.view }
+        var places: [Assignment] = own.isEmpty ? reserved : own.flatMap(\.reservations) + reserved
+        // Even an empty list would copy the places if it were appended as a whole.
+        for place in delayed + self.plannedForOthers(plan) { places.append(place) }
+        self.holds.nominations.replace(by: places, reserved: reserved, view, &self.outbox)
     }
 
     /// Audit records of the actions that this cycle has requested.

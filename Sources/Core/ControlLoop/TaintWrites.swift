@@ -10,6 +10,12 @@ struct TaintWrites: Sendable {
 
     func isWriting(on node: NodeName) -> Bool { self.calls[node]?.busy != nil }
 
+    /// Whether `step` has no node to look at.
+    func isIdle(_ launches: NodeLaunches, _ scaleDowns: ScaleDowns, _ interrupted: InterruptedNodes) -> Bool {
+        self.isHiddenByNode.isEmpty && launches.table.busyTokens.isEmpty && scaleDowns.steps.isEmpty
+            && interrupted.isEmpty && interrupted.lifted.isEmpty
+    }
+
     /// Reconciles Berth's node taints with its decisions. A scale-down taint without a known decision was set by an
     /// earlier process, so that scale-down is resumed.
     mutating func step(_ view: ClusterView, _ outbox: inout Outbox) -> [Command] {

@@ -6,14 +6,16 @@ extension ControlLoop {
     ///
     /// - Returns: See `KeptSnapshot.update(to:)`.
     mutating func updateSnapshot(_ now: Instant) -> SnapshotChanges? {
-        let decided = self.decidedFacts(now)
+        // The reviews below change nothing that this view shows.
+        let view: ClusterView = self.view(at: now)
+        let decided = self.decidedFacts(view, now)
         let waiting: [PodGroupKey] = self.topologyWaits.review(
             since: self.kept, restarted: decided.restartedGangs, in: self.cluster,
             atSeconds: self.configuration.wallTime(at: now).seconds)
         for group in waiting { self.kept.noteChange(of: group) }
         self.notePodsChangedWithoutEvent(now)
         let planned: PlannedCluster = PlannedCluster(
-            view: self.view(at: now), decided: decided, unsettledGroups: self.kept.unsettledGroups,
+            view: view, decided: decided, unsettledGroups: self.kept.unsettledGroups,
             topologyWaits: self.topologyWaits, spotAvoidance: self.spotAvoidance,
             newNodeWaits: self.newNodeWaits, moves: self.moves.forGangs,
             preemptions: self.preemptions)
@@ -32,17 +34,16 @@ extension ControlLoop {
         if self.configuration.planner.preempts { self.kept.reviewUnsettledGroups(in: self.cluster, self.decisions) }
     }
 
-    private mutating func decidedFacts(_ now: Instant) -> DecidedFacts {
+    private mutating func decidedFacts(_ view: ClusterView, _ now: Instant) -> DecidedFacts {
         var facts = DecidedFacts(time: now)
         facts.endSecondsByMachine = self.launches.table.endSecondsByMachine
         facts.spotMachines = self.launches.table.spotMachines
-        let view = self.view(at: now)
         let gathering = self.gathering.review(view)
         facts.gatheringGroups = gathering
         facts.pods = self.pinned.podsToCompare(now).union(self.decisions.refusals.keys).union(self.preemptions.pods)
         facts.nominations = self.holds.nominations.nodes
         if !self.moves.forGangs.isIdle { facts.pods.formUnion(self.moves.forGangs.awaiting) }
-        facts.pods.formUnion(gathering.flatMap(self.cluster.members).map(\.state.key))
+        for group in gathering { facts.pods.formUnion(self.cluster.members(of: group).map(\.state.key)) }
         facts.closedNodes = view.closedNodes()
         self.extenderBookings.review(closed: facts.closedNodes, view)
         facts.bookings = self.extenderBookings.confirmed
@@ -69,7 +70,7 @@ extension ControlLoop {
         facts.pausedControllers = self.pausedControllers
         facts.idlePods = self.precautions.idleHolders.pods
         facts.pausedGroups = Set(self.startTimeouts.pauses(at: now).keys.flatMap(self.gangs.groups(of:)).map(\.key))
-        facts.pods.formUnion(facts.pausedGroups.flatMap(self.cluster.members).map(\.state.key))
+        for group in facts.pausedGroups { facts.pods.formUnion(self.cluster.members(of: group).map(\.state.key)) }
         return facts
     }
 }

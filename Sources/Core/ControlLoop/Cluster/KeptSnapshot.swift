@@ -37,6 +37,7 @@ struct KeptSnapshot {
     mutating func replace(by snapshot: ClusterSnapshot) { (self.snapshot, self.sum) = (PatchedSnapshot(snapshot), nil) }
 
     mutating func apply(_ changes: SnapshotChanges) {
+        guard !changes.isEmpty else { return }
         self.sum?.apply(changes, to: self.snapshot)
         self.snapshot.apply(changes)
     }

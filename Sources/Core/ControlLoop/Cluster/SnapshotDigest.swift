@@ -27,14 +27,14 @@ struct SnapshotDigest {
         /// - Parameter snapshot: The snapshot before the changes.
         mutating func apply(_ changes: SnapshotChanges, to snapshot: PatchedSnapshot) {
             var digest = SnapshotDigest()
-            for old in (changes.nodes.map(\.name) + changes.removedNodes).compactMap(snapshot.node) {
-                self.objects &-= digest.of { $0.mix(old) }
+            for name in changes.nodes.map(\.name) + changes.removedNodes {
+                if let old = snapshot.node(name) { self.objects &-= digest.of { $0.mix(old) } }
             }
-            for old in (changes.pods.map(\.key) + changes.removedPods).compactMap(snapshot.pod) {
-                self.objects &-= digest.of { $0.mix(old) }
+            for key in changes.pods.map(\.key) + changes.removedPods {
+                if let old = snapshot.pod(key) { self.objects &-= digest.of { $0.mix(old) } }
             }
-            for old in (changes.changedGroups.map(\.key) + changes.removedGroups).compactMap(snapshot.group) {
-                self.objects &-= digest.of { $0.mix(old) }
+            for key in changes.changedGroups.map(\.key) + changes.removedGroups {
+                if let old = snapshot.group(key) { self.objects &-= digest.of { $0.mix(old) } }
             }
             for node in changes.nodes { self.objects &+= digest.of { $0.mix(node) } }
             for pod in changes.pods { self.objects &+= digest.of { $0.mix(pod) } }

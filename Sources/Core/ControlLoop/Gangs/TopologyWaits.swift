@@ -20,8 +20,9 @@ struct TopologyWaits: Sendable {
         var touched: [PodGroupKey] = Array(kept.changedGroups)
         if kept.isDiscarded { touched += cluster.groups.keys }
         touched += kept.changedPods.compactMap { cluster.pods[$0]?.state.group }
+        guard !touched.isEmpty || !self.endSeconds.isEmpty else { return [] }
         let due = self.endSeconds.filter { $0.value <= now }.keys
-        let changed: Set<PodGroupKey> = Set(touched.map(cluster.gangs.gang(of:)) + due).filter { gang in
+        let changed: Set<PodGroupKey> = Set(Set(touched).map(cluster.gangs.gang(of:)) + due).filter { gang in
             let end = restarted[gang] == nil ? Self.endSeconds(of: gang, in: cluster, atSeconds: now) : nil
             return exchange(&self.endSeconds[gang], with: end) != end
         }

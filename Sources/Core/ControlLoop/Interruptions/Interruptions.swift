@@ -10,6 +10,8 @@ struct Interruptions: Sendable {
     private var ends = PublishedEnds()
     /// Whether a node has published an end that is still to be announced.
     var hasPublishedEnds: Bool { self.ends.nextNotice != .max }
+    /// Whether `step` and `marks` have nothing to do.
+    var isIdle: Bool { self.nodes.isEmpty && self.nodes.recommended.isEmpty && !self.hasPublishedEnds }
     /// When `ExpiryTurns` next needs a survey.
     private var nextTurnLook: Instant = .min
     /// The commands of the call in progress.

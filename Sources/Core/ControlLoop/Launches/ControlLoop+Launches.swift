@@ -23,17 +23,17 @@ extension ControlLoop {
 
     mutating func stepLaunches(_ now: Instant) {
         self.launches.searchSuccessors(now)
+        let notices: [InterruptionNotice] =
+            self.launches.mayHaveEndNotices(self.templates, now) ? self.launches.takeEndNotices(self.poolView) : []
         // An end that the node publishes replaces the estimate.
-        for notice in self.launches.takeEndNotices(self.poolView)
-        where self.cluster.node(of: notice.machine)?.endSeconds == nil {
+        for notice in notices where self.cluster.node(of: notice.machine)?.endSeconds == nil {
             self.take(notice, now)
         }
-        let view = self.poolView
         for token in self.launches.table.busyTokens.sorted() {
             guard let launch = self.launches[token], launch.call.isFree(now) else { continue }
             let deletions = self.view.deletions(in: launch.claim)
             let running = deletions.filter { self.view.isCertainlyRunning($0) }.map(\.machine)
-            self.launches.step(token, deleting: deletions, running: running, view, &self.outbox)
+            self.launches.step(token, deleting: deletions, running: running, self.poolView, &self.outbox)
         }
         self.launches.stepLists(of: self.templates.pools, &self.outbox, now)
     }

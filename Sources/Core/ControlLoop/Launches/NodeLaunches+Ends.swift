@@ -21,10 +21,9 @@ extension NodeLaunches {
 
     /// The notices that are due, sorted by launch.
     ///
-    /// - Complexity: O(1) unless one is due, or the end of a Capacity Block has changed.
+    /// - Complexity: A pass over the launches. Ask `mayHaveEndNotices` first.
     mutating func takeEndNotices(_ view: PoolView) -> [InterruptionNotice] {
         let now = view.now
-        guard now >= self.nextEndNotice || self.blockEnds != view.templates.blockEnds else { return [] }
         (self.nextEndNotice, self.blockEnds) = (.max, view.templates.blockEnds)
         var notices: [InterruptionNotice] = []
         for (token, var launch) in self.byToken.sorted(by: { $0.key < $1.key }) {
@@ -42,6 +41,11 @@ extension NodeLaunches {
             }
         }
         return notices
+    }
+
+    /// Whether `takeEndNotices` may return any.
+    func mayHaveEndNotices(_ templates: PoolTemplates, _ now: Instant) -> Bool {
+        now >= self.nextEndNotice || self.blockEnds != templates.blockEnds
     }
 
     /// The claim's new end if its Capacity Block has been extended; otherwise nil.
