@@ -101,13 +101,14 @@ package struct JobCluster: Sendable {
         let (podCount, gpus) = (self.podCount(of: job), self.gpusPerPod(of: job))
         let key = PodGroupKey(namespace: job.owner, name: name)
         let group = podCount > 1 ? PodGroup(key: key, minMember: podCount, desiredMembers: podCount) : nil
+        // The members share these, as the imported pods of one template do.
+        let labels: [String: String] = ["team": job.team, "user": job.user].filter { !$0.value.isEmpty }
+        let requests: ResourceAmounts = ResourceAmounts([self.resource: Int64(gpus)])
+        let devices: [DeviceRequest] = [DeviceRequest(resource: self.resource, kind: .whole, count: gpus)]
         let pods = (0..<podCount).map { rank in
             PodState(
-                key: PodKey(namespace: job.owner, name: "\(name)-\(rank)"),
-                labels: ["team": job.team, "user": job.user].filter { !$0.value.isEmpty }, creationSeconds: seconds,
-                requests: ResourceAmounts([self.resource: Int64(gpus)]),
-                deviceRequests: [DeviceRequest(resource: self.resource, kind: .whole, count: gpus)], group: group?.key,
-                rank: group == nil ? nil : rank)
+                key: PodKey(namespace: job.owner, name: "\(name)-\(rank)"), labels: labels, creationSeconds: seconds,
+                requests: requests, deviceRequests: devices, group: group?.key, rank: group == nil ? nil : rank)
         }
         return (group, pods)
     }

@@ -33,6 +33,8 @@ package struct JobReplay: LoopReplay {
         var stalledSinceSeconds: Int64?
         /// Whether the loop has told a pod to write a checkpoint.
         var hasNotice = false
+
+        func rank(of pod: PodKey) -> Int? { self.pods.indices.first { self.pods[$0].state.key == pod } }
     }
 
     private let cluster: JobCluster
@@ -221,10 +223,9 @@ package struct JobReplay: LoopReplay {
     }
 
     package mutating func perform(_ action: Action) throws(JobReplayFault) {
-        guard let job = self.jobByPod[action.target.key], let attempt = self.attempts[job],
-            let rank = attempt.pods.firstIndex(where: { $0.state.key == action.target.key })
+        guard let job = self.jobByPod[action.target.key], let pace = self.attempts[job]?.pace,
+            let rank = self.attempts[job]?.rank(of: action.target.key), var pod = self.attempts[job]?.pods[rank]
         else { return self.events.append(.finished(action.id, .notFound)) }
-        var pod = attempt.pods[rank]
         switch action.kind {
         case .read: self.events.append(.finished(action.id, .found(pod)))
         case .evict(_, let reason):
@@ -236,7 +237,7 @@ package struct JobReplay: LoopReplay {
             default: self.restart(job, because: .evicted)
             }
             guard end != .max, let next = self.attempts[job] else { return }
-            let left = Int64(Double(end - self.now) / attempt.pace)
+            let left = Int64(Double(end - self.now) / pace)
             let stop = JobOutcome.Stop(
                 reason: reason, runIndex: self.outcomes[job].runs.count - 1, lostSeconds: max(0, next.seconds - left))
             self.outcomes[job].stops.append(stop)
@@ -366,7 +367,10 @@ package struct JobReplay: LoopReplay {
     }
 
     private mutating func startIfBound(_ job: Int) {
-        guard let attempt = self.attempts[job], attempt.pods.allSatisfy({ $0.state.node != nil }) else { return }
+        // The last member is usually bound last.
+        guard let attempt = self.attempts[job], attempt.pods.reversed().allSatisfy({ $0.state.node != nil }) else {
+            return
+        }
         self.endStall(of: job)
         self.reviseSpares(of: job)
         self.script?.noteStart(of: job, pods: attempt.pods, atSeconds: self.now)
