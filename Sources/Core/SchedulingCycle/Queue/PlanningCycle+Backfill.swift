@@ -32,7 +32,7 @@ extension PlanningCycle {
         var lenders: [Int] = []
         for index in open.indices {
             let hold: Int = open[index].hold
-            // Most workloads end here, before the hold is copied.
+            // A loan needs a stated end or a lower priority. Checking that first saves a copy of the hold.
             guard self.holds.all[hold].lendsUntilSeconds != nil || self.holds.all[hold].unit.priority > unit.priority
             else { continue }
             if self.mayBorrow(unit, from: self.holds.all[hold], open[index].rule) { lenders.append(hold) }
