@@ -34,8 +34,10 @@ struct Backlog: Sendable {
             if self.byOwner[owner]?.isEmpty == true { self.byOwner[owner] = nil }
         }
 
-        /// Up to `count` workloads that have waited too long, and the `count` whose turn it is.
+        /// Up to `count` workloads that have waited too long, and the `count` whose turn it is. `count` must be positive.
         func next(_ count: Int, _ shares: OwnerShares, _ rules: QueueRules) -> [Entry] {
+            // Many forms have one workload, such as those of gangs with subgroups.
+            if self.byAge.count == 1 { return self.byAge }
             var next = Array(self.byAge.prefix(count).prefix { rules.isOverdue($0.ticket) })
             let overdue = Set(next.map(\.workload))
             shares.takeTurns(self.byOwner.values, limit: count, ticket: \.ticket) { entry in
@@ -93,30 +95,31 @@ struct Backlog: Sendable {
         podLimit: Int, _ shares: OwnerShares, _ rules: QueueRules, fittingCount: (WorkloadForm) -> Int
     ) -> (taken: [Workload], priorityLeft: Int32?) {
         guard !self.due.isEmpty else { return ([], nil) }
-        var queues: [(form: WorkloadForm, entries: [Entry], hasMore: Bool)] = []
+        var queues: [(priority: Int32, podCount: Int, entries: [Entry], hasMore: Bool)] = []
+        var unfitting: [WorkloadForm] = []
         for (form, podCount) in self.due {
             guard let queue = self.queues[form], case let fitting = fittingCount(form), fitting > 0 else {
-                self.due[form] = nil
+                unfitting.append(form)
                 continue
             }
             let entries = queue.next(min(fitting, max(1, podCount / form.podCount)), shares, rules)
-            queues.append((form, entries, entries.count < min(fitting, queue.byAge.count)))
-            self.due[form] = min(2 * podCount, podLimit)
+            queues.append((form.priority, form.podCount, entries, entries.count < min(fitting, queue.byAge.count)))
         }
+        for form in unfitting { self.due[form] = nil }
+        self.due = self.due.mapValues { min(2 * $0, podLimit) }
         queues.sort { lhs, rhs in
-            lhs.form.podCount != rhs.form.podCount
-                ? lhs.form.podCount > rhs.form.podCount : lhs.entries[0].isOlder(than: rhs.entries[0])
+            lhs.podCount != rhs.podCount ? lhs.podCount > rhs.podCount : lhs.entries[0].isOlder(than: rhs.entries[0])
         }
         var taken: [Workload] = []
         var podsLeft = podLimit
         var priorityLeft: Int32?
-        for (priority, queues) in Dictionary(grouping: queues, by: \.form.priority).sorted(by: { $0.key > $1.key }) {
+        for (priority, queues) in Dictionary(grouping: queues, by: \.priority).sorted(by: { $0.key > $1.key }) {
             let before = taken.count
             var (open, turn) = (queues, 0)
             while podsLeft > 0, !open.isEmpty {
                 for queue in open where podsLeft > 0 {
                     taken.append(queue.entries[turn].workload)
-                    podsLeft -= queue.form.podCount
+                    podsLeft -= queue.podCount
                 }
                 turn += 1
                 open.removeAll { $0.entries.count <= turn }

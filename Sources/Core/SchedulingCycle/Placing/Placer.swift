@@ -235,11 +235,16 @@ package struct Placer: Sendable {
         configuration.podsThatMayEndWork = podsThatMayEndWork
         let rules = QueueRules(configuration, atSeconds: now)
         let (due, priorityLeft) = self.takeDue(rules)
-        self.active.formUnion(due)
+        let candidates: [Workload] = self.keeper.takeCandidates(from: &self.backlog, self.shares, rules)
+        self.active.formUnion(candidates)
+        // The due workloads were taken by priority, so they overtake none.
         let held = priorityLeft.map { self.overtakingWorkloads(of: $0) } ?? []
+        self.active.formUnion(due)
         self.heldRounds = held.isEmpty ? 0 : self.heldRounds + 1
         self.active.subtract(held)
-        if !due.isEmpty || !held.isEmpty || self.hasRetries { self.update(with: SnapshotChanges()) }
+        if !due.isEmpty || !candidates.isEmpty || !held.isEmpty || self.hasRetries {
+            self.update(with: SnapshotChanges())
+        }
         self.hasRetries = !held.isEmpty
         var round = PlacementRound()
         defer {
@@ -288,21 +293,17 @@ package struct Placer: Sendable {
         }
     }
 
-    /// Removes the workloads from the backlog that the changes may have helped, or that may now reserve nodes.
+    /// Removes the workloads from the backlog that the changes may have helped.
     ///
     /// - Returns: Also the highest priority of the workloads that are left for the next plan.
     private mutating func takeDue(_ rules: QueueRules) -> (taken: [Workload], priorityLeft: Int32?) {
         defer { self.gain = CapacityGain() }
         if !self.gain.nodes.isEmpty || self.gain.isEverywhere { self.keeper.note(self.gain.nodes) }
         if !rules.policy.guarantees.isEmpty, !self.gain.nodes.isEmpty { self.keeper.wantCandidates() }
-        var due: (taken: [Workload], priorityLeft: Int32?) = ([], nil)
-        if self.backlog.hasDueWorkloads || !self.gain.isEmpty && !self.backlog.isEmpty {
-            let free: FreeAmounts = FreeAmounts(self.state)
-            self.backlog.makeDue(self.gain.helped(among: self.backlog.forms, in: self.state.snapshot, free))
-            due = self.backlog.takeDue(podLimit: Self.retriedPodLimit, self.shares, rules) { free.workloadCount($0) }
-        }
-        due.taken += self.keeper.takeCandidates(from: &self.backlog, self.shares, rules)
-        return due
+        guard self.backlog.hasDueWorkloads || !self.gain.isEmpty && !self.backlog.isEmpty else { return ([], nil) }
+        let free: FreeAmounts = FreeAmounts(self.state)
+        self.backlog.makeDue(self.gain.helped(among: self.backlog.forms, in: self.state.snapshot, free))
+        return self.backlog.takeDue(podLimit: Self.retriedPodLimit, self.shares, rules) { free.workloadCount($0) }
     }
 
     /// The active workloads that have no capacity yet, and could take it from a due workload of this priority.
