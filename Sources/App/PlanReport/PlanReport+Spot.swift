@@ -28,7 +28,9 @@ extension PlanReport {
             guard (pod.stopCost.sharedCause?.kind ?? .serves) >= .repeats || pod.stopCost.kind >= .repeats else {
                 continue
             }
-            let (node, new) = ((pod.node ?? placed[pod.key]).flatMap(self.node), self.newNodes[pod.key])
+            let (name, new): (NodeName?, OfferingKey?) = (pod.node ?? placed[pod.key], self.newNodes[pod.key])
+            // `flatMap(self.node)` would copy the report for each pod.
+            let node: NodeState? = if let name { self.node(name) } else { nil }
             let isOnSpot = node?.isSpot ?? (new?.capacityType == .spot)
             let isBought =
                 node.map { $0.labels[NodePool.label] != nil } ?? (new != nil && new?.capacityType != .reserved)

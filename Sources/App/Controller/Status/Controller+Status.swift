@@ -73,7 +73,7 @@ extension Controller {
         let before = self.statusThread.cpuTime
         let (updates, news, digest) = await self.statusThread.run {
             var updates = known
-            let news = updates.due(report, reportedAsPending: reported.sorted(), cache, paths, at: now)
+            let news = updates.due(report, reportedAsPending: reported, cache, paths, at: now)
             return (updates, news, news.isEmpty ? "" : plan.snapshotDigest)
         }
         self.metrics.observe(.backgroundWork, ["status"], (self.statusThread.cpuTime - before).inSeconds)

@@ -21,7 +21,8 @@ struct StatusUpdates {
     ///
     /// - Parameter reportedAsPending: Pods whose condition says that they are pending.
     mutating func due(
-        _ report: PlanReport, reportedAsPending: [PodKey], _ cache: ClusterCache, _ paths: [ResourcePath], at now: Int64
+        _ report: PlanReport, reportedAsPending: Set<PodKey>, _ cache: ClusterCache, _ paths: [ResourcePath],
+        at now: Int64
     ) -> [StatusUpdate] {
         self.pace.begin()
         var updates: [StatusUpdate] = []
@@ -49,11 +50,9 @@ struct StatusUpdates {
                 self.reportWaiting(subject, waiting, report, &updates, at: now)
             }
         }
-        for key in reportedAsPending {
-            guard !report.unbound.contains(key),
-                let node = report.snapshot.podIndex(of: key).flatMap({ report.snapshot.pods[$0].node }),
-                let subject = StatusSubject(key, cache)
-            else { continue }
+        let bound: [PodState] = report.snapshot.pods.filter { $0.node != nil && reportedAsPending.contains($0.key) }
+        for pod in bound where !report.unbound.contains(pod.key) {
+            guard let node = pod.node, let subject = StatusSubject(pod.key, cache) else { continue }
             self.reportPlaced(subject, "on node \(node)", &updates, &stillSaying)
         }
         self.released = stillSaying
@@ -115,12 +114,13 @@ struct StatusUpdates {
         _ subject: StatusSubject, _ pending: PendingPod, _ report: PlanReport, _ updates: inout [StatusUpdate],
         at now: Int64
     ) {
+        let entry: QueueEntry? = report.queueEntry(of: pending.pod)
         let isDue = self.pace.isDue(
             subject.object.uid, pending, newNode: report.newNodes[pending.pod],
             startingNode: report.startingNodes[pending.pod], unserved: report.purchases?.unserved(pending.pod),
-            position: report.queueEntry(of: pending.pod)?.position, reservedNode: report.reservedNode(of: pending.pod),
+            position: entry?.position, reservedNode: report.reservedNode(of: pending.pod),
             idleHolder: report.idleHolders(inTheWayOf: pending).first?.pod,
-            start: report.queueEntry(of: pending.pod).map { (expected: $0.start, atSeconds: report.atSeconds) },
+            start: entry.map { (expected: $0.start, atSeconds: report.atSeconds) },
             at: now)
         guard isDue else { return }
         let text = report.confined.conditionMessage(for: pending)
