@@ -93,6 +93,7 @@ def main() -> None:
             hours = [f"{statistics.geometric_mean(column):.1f}" if all(column) else "-" for column in columns[:3]]
             shares = [f"{statistics.fmean(column):.1f}" for column in columns[3:]]
             print("|", " | ".join([fleet, title, *hours, *shares]), "|", flush=True)
+    print(f"\nThe replays took {os.times().children_user:.0f} s of CPU.")
 
 
 if __name__ == "__main__":

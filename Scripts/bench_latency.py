@@ -30,7 +30,7 @@ from harness import arrivals, workloads
 from harness.busy_cluster import BusyCluster
 from harness.client import Client
 from harness.objects import GATED, GPU, OWN_BINDING, POD_GROUP, RACK, Object, collection_path, join_gang, path, pod
-from harness.processes import Controller, Process, cpu_seconds, wait_until_quiet
+from harness.processes import Controller, Process, cpu_seconds, peak_mebibytes, wait_until_quiet
 from real_plane import RealPlane, missing_programs
 
 CLUSTERS = ["openb", "shared", "large", "backlog", "gangs", "apart"]
@@ -155,7 +155,8 @@ class Run:
         times = f"{found.millis(50):.0f} / {found.millis(99):.0f} ms"
         if found.pending:
             times += f"; {found.pending} pending"
-        print(f"| {self.name} | {title} | {times} | {cpu:.1f} ms |", flush=True)
+        memory = " + ".join(str(peak_mebibytes(process)) for process in processes)
+        print(f"| {self.name} | {title} | {times} | {cpu:.1f} ms | {memory} MiB |", flush=True)
 
     def measure_gang(self, title: str, gated: bool) -> None:
         self.settle()
@@ -169,7 +170,7 @@ class Run:
         if len(bindings.times) < 64:
             sys.exit(f"only {len(bindings.times)} of the gang's 64 pods were bound")
         millis = (max(bindings.times.values()) - created) * 1000
-        print(f"| {self.name} | gang of 64, {title}: last creation to last binding | {millis:.0f} ms | |", flush=True)
+        print(f"| {self.name} | gang of 64, {title}: last creation to last binding | {millis:.0f} ms | | |", flush=True)
         # The cluster has too few empty nodes for two such gangs.
         self.client.call("DELETE", f"{path(job)}?propagationPolicy=Background")
         self.client.call("DELETE", f"{collection_path(members[0])}?labelSelector={POD_GROUP}%3D{name}")
@@ -195,7 +196,7 @@ def main() -> None:
     options = parser.parse_args()
     if missing := missing_programs(("etcd", "kube-apiserver", "kube-scheduler")):
         parser.error(f"neither on PATH nor in KUBERNETES_BIN: {', '.join(missing)}")
-    print("| cluster | placed by | creation to binding, p50 / p99 | CPU a pod |\n|---|---|--:|--:|")
+    print("| cluster | placed by | creation to binding, p50 / p99 | CPU a pod | peak memory |\n|---|---|--:|--:|--:|")
     for name in options.only:
         with tempfile.TemporaryDirectory() as folder:
             # The admission plugin would taint new nodes until a controller finds them ready.

@@ -1,4 +1,4 @@
-"""The controller as a process, and the CPU time of processes on Linux."""
+"""The controller as a process, and the CPU time and memory of processes on Linux."""
 import ctypes
 import json
 import pathlib
@@ -20,6 +20,12 @@ def cpu_seconds(processes: Sequence[Process]) -> float:
             raise SystemExit(f"{process.args!r} has ended")
         total += time.clock_gettime(clock.value)
     return total
+
+
+def peak_mebibytes(process: Process) -> int:
+    """The most resident memory since the process started."""
+    status = pathlib.Path(f"/proc/{process.pid}/status").read_text()
+    return int(status.partition("VmHWM:")[2].split()[0]) // 1024
 
 
 def wait_until_quiet(processes: Sequence[Process], cores: float, seconds: float) -> None:
