@@ -34,9 +34,11 @@ struct Backlog: Sendable {
             if self.byOwner[owner]?.isEmpty == true { self.byOwner[owner] = nil }
         }
 
-        /// Up to `count` workloads that have waited too long, and the `count` whose turn it is. `count` must be positive.
+        /// Up to `count` workloads that have waited too long, and the `count` whose turn it is.
+        ///
+        /// - Precondition: `count` is positive.
         func next(_ count: Int, _ shares: OwnerShares, _ rules: QueueRules) -> [Entry] {
-            // Many forms have one workload, such as those of gangs with subgroups.
+            // This case is common, because each gang with subgroups has its own form.
             if self.byAge.count == 1 { return self.byAge }
             var next = Array(self.byAge.prefix(count).prefix { rules.isOverdue($0.ticket) })
             let overdue = Set(next.map(\.workload))

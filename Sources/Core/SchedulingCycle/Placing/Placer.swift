@@ -237,7 +237,7 @@ package struct Placer: Sendable {
         let (due, priorityLeft) = self.takeDue(rules)
         let candidates: [Workload] = self.keeper.takeCandidates(from: &self.backlog, self.shares, rules)
         self.active.formUnion(candidates)
-        // The due workloads were taken by priority, so they overtake none.
+        // No due workload has a priority below `priorityLeft`, so these need no check.
         let held = priorityLeft.map { self.overtakingWorkloads(of: $0) } ?? []
         self.active.formUnion(due)
         self.heldRounds = held.isEmpty ? 0 : self.heldRounds + 1
