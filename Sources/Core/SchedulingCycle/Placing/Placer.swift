@@ -31,7 +31,7 @@ package struct Placer: Sendable {
     private var admittedGroups = AdmittedGroups()
     /// The nodes that the last plan assigned or reserved.
     private var plannedNodes: [PodKey: NodeName] = [:]
-    /// How many plans have withdrawn places since the cluster last changed.
+    /// How many plans have withdrawn places since the cluster last changed in more than nominations.
     private var revisionCount = 0
     /// How many workloads all plans so far have tried.
     package private(set) var trialCount = 0
@@ -43,9 +43,11 @@ package struct Placer: Sendable {
     /// The most workloads that stay active only because they would fit once the terminating pods are gone. One such
     /// pod can give hope to a whole backlog.
     private static let patientLimit = 32
-    /// The most revisions between two changes of the cluster. A dry run or a standby replica applies no plan, so two
-    /// plans could otherwise alternate for ever.
+    /// The most revisions between two changes of the cluster. Two plans could otherwise alternate for ever: a dry run
+    /// or a standby replica applies neither, and the fair order depends on which workloads a plan tries.
     private static let revisionLimit = 8
+
+    private var mayRevise: Bool { self.revisionCount < Self.revisionLimit }
 
     package init(configuration: PlannerConfiguration) {
         var configuration = configuration
@@ -62,9 +64,10 @@ package struct Placer: Sendable {
     /// - Complexity: O(*k* log *n*) for *k* changes. Adding or removing a node renumbers the others.
     package mutating func take(_ snapshot: @autoclosure () -> ClusterSnapshot, after changes: SnapshotChanges?) {
         let changes = changes ?? self.allChanges(to: snapshot())
-        if !changes.isEmpty, exchange(&self.revisionCount, with: 0) >= Self.revisionLimit {
+        if self.revisionCount > 0, !self.areOnlyNominations(changes) {
             // Make up for the trials that the limit has left out.
-            self.gain.noteEverywhere()
+            if !self.mayRevise { self.gain.noteEverywhere() }
+            self.revisionCount = 0
         }
         var facts = changes
         (facts.pods, facts.removedPods) = ([], [])
@@ -76,6 +79,18 @@ package struct Placer: Sendable {
         for pod in changes.pods { self.replace(pod.key, by: pod, &facts) }
         for key in changes.removedPods { self.replace(key, by: nil, &facts) }
         self.update(with: facts)
+    }
+
+    /// Whether nothing has changed but the nominated nodes of pending pods. These follow from the placer's own plans.
+    private func areOnlyNominations(_ changes: SnapshotChanges) -> Bool {
+        var others: SnapshotChanges = changes
+        others.pods = []
+        return others.isEmpty
+            && changes.pods.allSatisfy { new in
+                var old: PodState? = self.directory[unbound: new.key]
+                old?.nominatedNode = new.nominatedNode
+                return new.schedulingPhase == .pending && old == new
+            }
     }
 
     /// The difference between what was taken so far and a snapshot.
@@ -195,6 +210,7 @@ package struct Placer: Sendable {
 
     /// Looks at the reservations that a plan of the whole cluster has made, if they are not the placer's own.
     package mutating func reconsider(_ reservations: [Reservation]) {
+        guard self.mayRevise else { return }
         let own = self.keeper.memory.reservations
         for reservation in reservations
         where !own.contains(where: { $0.workload == reservation.workload && $0.nodes == reservation.nodes }) {
@@ -320,9 +336,8 @@ package struct Placer: Sendable {
 
     /// Moves the workloads that got no capacity to the backlog.
     private mutating func settle(_ round: PlacementRound, _ rules: QueueRules) {
-        let mayRevise = self.revisionCount < Self.revisionLimit
-        self.keeper.settle(round, triesOthers: mayRevise)
-        if mayRevise { self.noteWithdrawnPlaces(round) }
+        self.keeper.settle(round, triesOthers: self.mayRevise)
+        if self.mayRevise { self.noteWithdrawnPlaces(round) }
         self.plannedNodes = round.nodes
         var patient: Set<Workload> = []
         for key in round.patientPods where patient.count < Self.patientLimit {
