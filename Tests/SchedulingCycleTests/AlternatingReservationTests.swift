@@ -51,5 +51,10 @@ struct AlternatingReservationTests {
         }
         #expect(holders.count > 1)
         #expect(quietCount == 3)
+
+        // Any other change lets the backlog try again.
+        cluster.wait("new", 1, hours: 0)
+        placer.take(cluster.snapshot, after: known.changes(to: cluster.snapshot))
+        #expect(placer.hasWork)
     }
 }

@@ -31,7 +31,7 @@ package struct Placer: Sendable {
     private var admittedGroups = AdmittedGroups()
     /// The nodes that the last plan assigned or reserved.
     private var plannedNodes: [PodKey: NodeName] = [:]
-    /// How many plans have withdrawn places since the cluster last changed in more than nominations.
+    /// How many plans have withdrawn places since the last change other than a nomination.
     private var revisionCount = 0
     /// How many workloads all plans so far have tried.
     package private(set) var trialCount = 0
@@ -64,11 +64,7 @@ package struct Placer: Sendable {
     /// - Complexity: O(*k* log *n*) for *k* changes. Adding or removing a node renumbers the others.
     package mutating func take(_ snapshot: @autoclosure () -> ClusterSnapshot, after changes: SnapshotChanges?) {
         let changes = changes ?? self.allChanges(to: snapshot())
-        if self.revisionCount > 0, !self.areOnlyNominations(changes) {
-            // Make up for the trials that the limit has left out.
-            if !self.mayRevise { self.gain.noteEverywhere() }
-            self.revisionCount = 0
-        }
+        if self.revisionCount > 0, !self.areOnlyNominations(changes) { self.allowRevisions() }
         var facts = changes
         (facts.pods, facts.removedPods) = ([], [])
         (facts.groups, facts.changedGroups, facts.removedGroups) = (nil, [], [])
@@ -81,7 +77,16 @@ package struct Placer: Sendable {
         self.update(with: facts)
     }
 
-    /// Whether nothing has changed but the nominated nodes of pending pods. These follow from the placer's own plans.
+    /// Counts revisions from zero again, and makes up for the trials that the limit has left out.
+    private mutating func allowRevisions() {
+        if !self.mayRevise {
+            self.gain.noteEverywhere()
+            self.keeper.wantCandidates()
+        }
+        self.revisionCount = 0
+    }
+
+    /// Whether nothing has changed but the nominated nodes of pending pods. Most follow from the placer's plans.
     private func areOnlyNominations(_ changes: SnapshotChanges) -> Bool {
         var others: SnapshotChanges = changes
         others.pods = []
@@ -209,6 +214,7 @@ package struct Placer: Sendable {
     }
 
     /// Looks at the reservations that a plan of the whole cluster has made, if they are not the placer's own.
+    /// Does nothing once `revisionLimit` is reached.
     package mutating func reconsider(_ reservations: [Reservation]) {
         guard self.mayRevise else { return }
         let own = self.keeper.memory.reservations
@@ -250,6 +256,7 @@ package struct Placer: Sendable {
         (configuration.foreignPods, configuration.buyableDevices) = (foreignPods, buyableDevices)
         configuration.podsThatMayEndWork = podsThatMayEndWork
         let rules = QueueRules(configuration, atSeconds: now)
+        if self.nextOverdueSeconds ?? .max <= now { self.allowRevisions() }
         let (due, priorityLeft) = self.takeDue(rules)
         let candidates: [Workload] = self.keeper.takeCandidates(from: &self.backlog, self.shares, rules)
         self.active.formUnion(candidates)
