@@ -27,6 +27,28 @@ struct AlternatingReservationTests {
         return cluster
     }
 
+    @Test("a nominated gang keeps its reservation while other pods start")
+    func keepsReservation() throws {
+        var cluster = Self.cluster()
+        var placer = PlacedCluster(queue: cluster.policy).placer
+        var holders: [[String]] = []
+        var known = ClusterSnapshot(nodes: [], pods: [])
+        for count in 0..<16 {
+            cluster.run("web-\(count)", 0, on: "wide")
+            placer.take(cluster.snapshot, after: known.changes(to: cluster.snapshot))
+            known = cluster.snapshot
+            placer.retry([PodKey(namespace: "lab", name: count % 2 == 0 ? "small-a-0" : "huge-0")])
+            let reservations = try placer.place(atSeconds: QueuedCluster.now).reservations
+            holders.append(reservations.compactMap(\.group?.name))
+            let places = reservations.flatMap(\.places)
+            for (index, pod) in cluster.pods.enumerated() {
+                cluster.pods[index].nominatedNode = places.first { $0.pod == pod.key }?.node
+            }
+        }
+        #expect(Set(holders.dropFirst(4)) == [["small-a"]], "\(holders)")
+        #expect(try cluster.plan(detail: .pending).reservations.compactMap(\.group?.name) == ["small-a"])
+    }
+
     @Test("the placer comes to rest, although its own nominations change the cluster", arguments: [false, true])
     func comesToRest(hasAnalyses: Bool) throws {
         var cluster = Self.cluster()
@@ -42,7 +64,8 @@ struct AlternatingReservationTests {
             #expect(reservations.contains { $0.places[0].pod.name == "oldest" })
             holders.formUnion(reservations.compactMap(\.group?.name))
             let (before, places) = (cluster.pods, reservations.flatMap(\.places))
-            for (index, pod) in before.enumerated() {
+            // The nominations of `lab` never arrive, so nothing but the limit ends the trading.
+            for (index, pod) in before.enumerated() where pod.key.namespace != "lab" {
                 cluster.pods[index].nominatedNode = places.first { $0.pod == pod.key }?.node
             }
             let isQuiet = cluster.pods == before && !placer.hasWork

@@ -45,10 +45,15 @@ struct QueueOrder {
     mutating func limitBacklogs(by before: OwnerShares, of total: Int) {
         let fair = before.fairShares(of: total)
         var (shares, first, surplus) = (before, [DemandUnit](), [DemandUnit]())
+        // A `Placer` tries the nominated workloads beside changing parts of its backlog. If those parts counted against
+        // them, two owners would take one reservation from each other in turns.
+        var withNominated: OwnerShares = before
         for unit in self.overdue {
             let owner = unit.ticket.owner
+            let held: Int = unit.isNominated ? withNominated.held(by: owner) : shares.held(by: owner)
+            if unit.isNominated { withNominated.add(unit.ticket.thousandths, to: owner) }
             if unit.isBegun || unit.ticket.standing == .awaitsMoves || unit.ticket.loss != nil
-                || shares.held(by: owner) < max(1, fair[owner] ?? 0)
+                || held < max(1, fair[owner] ?? 0)
             {
                 shares.add(unit.ticket.thousandths, to: owner)
                 first.append(unit)
