@@ -9,7 +9,9 @@ heartbeats, and pods get new statuses. The controller has its default settings.
   openb    the trace's 1,213 nodes; a request for a part of a GPU counts as a whole one. Also a gang of 64
   shared   the same with parts of GPUs, which kube-scheduler does not know
   large    5,000 nodes
-  backlog  5,000 gangs of 2 to 4 pods wait, because they require more GPUs in one rack than any rack has free
+  backlog  5,000 gangs of 2 to 4 pods wait, because they require more GPUs in one rack than any rack has
+  queue    1,000 gangs of 2 to 4 pods wait their turn for a full pool of 8 more nodes
+  services the same queue, but the pods that come and go have no GPUs, and run on 100 nodes without any
   gangs    5,000 nodes, and each running or arriving pod is a gang of its own
   apart    5,000 nodes, and pods arrive in applications of ten, with anti-affinity between the pods of one application
 """
@@ -26,14 +28,16 @@ import tempfile
 import time
 from collections.abc import Iterator
 
-from harness import arrivals, workloads
+from harness import arrivals, objects, workloads
 from harness.busy_cluster import BusyCluster
 from harness.client import Client
 from harness.objects import GATED, GPU, OWN_BINDING, POD_GROUP, RACK, Object, collection_path, join_gang, path, pod
 from harness.processes import Controller, Process, cpu_seconds, peak_mebibytes, wait_until_quiet
 from real_plane import RealPlane, missing_programs
 
-CLUSTERS = ["openb", "shared", "large", "backlog", "gangs", "apart"]
+CLUSTERS = ["openb", "shared", "large", "backlog", "queue", "services", "gangs", "apart"]
+POOL: str = "example.com/pool"
+ANALYSES: str = 'berth_background_duration_seconds_count{work="analysis"}'
 
 
 def amounts(pod: Object) -> list[float]:
@@ -59,6 +63,20 @@ class Cluster:
         self.running = self.fill_half()
         if name == "apart":
             self.mix = itertools.starmap(self.apart, enumerate(self.mix))
+        if name in ("queue", "services"):
+            self.running += [pod(f"holds-{node}", 8, nodeName=node) for node in self.add_pool("full", 8, gpus=8)]
+        if name == "services":
+            self.mix = (pod(f"web-{number}", 0, cpu=1, nodeSelector={POOL: "web"}) for number in itertools.count())
+            # The first running pods are the ones that leave.
+            nodes = 20 * self.add_pool("web", 100, gpus=0)
+            self.running[:0] = [pod(f"old-{number}", 0, cpu=1, nodeName=node) for number, node in enumerate(nodes)]
+
+    def add_pool(self, name: str, count: int, gpus: int) -> list[str]:
+        """Returns the names of the new nodes."""
+        for _ in range(count):
+            self.nodes.append(self.node(objects.node(0, gpus), len(self.nodes)))
+            self.nodes[-1]["metadata"]["labels"][POOL] = name
+        return [node["metadata"]["name"] for node in self.nodes[-count:]]
 
     @staticmethod
     def node(kind: Object, index: int) -> Object:
@@ -120,6 +138,15 @@ def waiting_gangs() -> list[Object]:
     return items
 
 
+def queued_gangs() -> list[Object]:
+    items: list[Object] = []
+    for number in range(1000):
+        name, size = f"waits-{number}", 2 + number % 3
+        members = [pod(f"{name}-{rank}", 8, nodeSelector={POOL: "full"}, **GATED) for rank in range(size)]
+        items += [workloads.job([join_gang(member, name, size) for member in members]), *members]
+    return items
+
+
 class Run:
     """One control plane with one cluster."""
 
@@ -132,13 +159,19 @@ class Run:
         self.busy = BusyCluster(self.client, names, self.cluster.running)
         if name == "backlog":
             self.client.create_all(waiting_gangs())
+        if name in ("queue", "services"):
+            self.client.create_all(queued_gangs())
+        self.controller: Controller | None = None
+
+    def analysis_count(self) -> int:
+        return int(self.controller.metrics().get(ANALYSES, 0)) if self.controller else 0
 
     def settle(self) -> None:
         """Waits until all processes together use less than a fifth of a core, as after the last status is written."""
         wait_until_quiet(self.plane.processes, cores=0.2, seconds=3)
 
     def start_controller(self) -> Process:
-        controller = Controller(self.options.berth, self.plane.kubeconfig)
+        self.controller = controller = Controller(self.options.berth, self.plane.kubeconfig)
         self.plane.processes.append(controller.process)
         controller.wait_until_leading()
         return controller.process
@@ -148,6 +181,7 @@ class Run:
         pods = list(itertools.islice(self.cluster.mix, self.options.pods))
         for one in pods:
             one["spec"] |= spec
+        analyses = self.analysis_count()
         leaving, before = self.busy.take_leaving(len(pods)), cpu_seconds(processes)
         with self.busy.reporting():
             found = arrivals.measure(self.client, pods, 10, leaving)
@@ -156,7 +190,8 @@ class Run:
         if found.pending:
             times += f"; {found.pending} pending"
         memory = " + ".join(str(peak_mebibytes(process)) for process in processes)
-        print(f"| {self.name} | {title} | {times} | {cpu:.1f} ms | {memory} MiB |", flush=True)
+        analyses = self.analysis_count() - analyses
+        print(f"| {self.name} | {title} | {times} | {cpu:.1f} ms | {memory} MiB | {analyses} |", flush=True)
 
     def measure_gang(self, title: str, gated: bool) -> None:
         self.settle()
@@ -170,7 +205,8 @@ class Run:
         if len(bindings.times) < 64:
             sys.exit(f"only {len(bindings.times)} of the gang's 64 pods were bound")
         millis = (max(bindings.times.values()) - created) * 1000
-        print(f"| {self.name} | gang of 64, {title}: last creation to last binding | {millis:.0f} ms | | |", flush=True)
+        title = f"gang of 64, {title}: last creation to last binding"
+        print(f"| {self.name} | {title} | {millis:.0f} ms | | | |", flush=True)
         # The cluster has too few empty nodes for two such gangs.
         self.client.call("DELETE", f"{path(job)}?propagationPolicy=Background")
         self.client.call("DELETE", f"{collection_path(members[0])}?labelSelector={POD_GROUP}%3D{name}")
@@ -196,7 +232,8 @@ def main() -> None:
     options = parser.parse_args()
     if missing := missing_programs(("etcd", "kube-apiserver", "kube-scheduler")):
         parser.error(f"neither on PATH nor in KUBERNETES_BIN: {', '.join(missing)}")
-    print("| cluster | placed by | creation to binding, p50 / p99 | CPU a pod | peak memory |\n|---|---|--:|--:|--:|")
+    print("| cluster | placed by | creation to binding, p50 / p99 | CPU a pod | peak memory | analyses |")
+    print("|---|---|--:|--:|--:|--:|")
     for name in options.only:
         with tempfile.TemporaryDirectory() as folder:
             # The admission plugin would taint new nodes until a controller finds them ready.
