@@ -279,7 +279,7 @@ let package = Package(
             imports: [
                 "AuditLog", "CloudProviders", "ClusterImport", "ControlLoop", "Controller", "FakeKubernetesAPI",
                 "HTTPTransport", "KubernetesAPI", "KubernetesClient", "LoopImport", "PlanReport", "SchedulingCycle",
-                "SchedulingModel",
+                "SchedulingModel", "TestSupport",
             ]),
         tests(
             "FakeKubernetesAPITests", imports: ["CEL", "FakeKubernetesAPI", "HTTPTransport", "KubernetesAPI"],

@@ -26,7 +26,7 @@ private struct SurveyWorld {
         self.world.now += 1000
         self.world.apply(events)
         let decision = self.world.loop.act(on: survey, Instant(millis: self.world.now))
-        self.asksAgain = self.world.loop.outbox.takeCycleRequest()
+        self.asksAgain = self.world.loop.outbox.takeCycleRequest() != nil
         self.world.apply(.tick)
         return decision
     }

@@ -11,8 +11,15 @@ struct BackgroundJob {
     /// The longer pause of an analysis that nothing waits for.
     var routinePace = WorkPace.routineAnalysis
     var routinePause: Task<Void, Never>?
+    /// What the readers of the report wait for. It ends with the analysis, or after `longestReaderWait`.
+    var readerWait: Task<Void, Never>?
     /// Until when the work does not pause.
     var urgentUntil = ContinuousClock.now
+
+    static let longestReaderWait: Duration = .seconds(2)
+
+    /// Whether an analysis runs, or waits only because it is routine.
+    var isDue: Bool { self.isStarted && (self.pace.nextStart.map { $0 <= .now } ?? true) }
 }
 
 /// Runs the slow work that the loop asks for, and passes the results back. Placements go on meanwhile.
@@ -31,6 +38,15 @@ extension Controller {
         self.analysisJob.urgentUntil = .now + .seconds(15)
         self.analysisJob.pause?.cancel()
         self.analysisJob.routinePause?.cancel()
+    }
+
+    /// Brings `report` up to date for a reader while work waits. It ends a routine pause, but never the usual one.
+    package func refreshReport() async {
+        if self.analysisJob.isDue, self.analysisJob.readerWait == nil, self.loop.read({ $0.hasWaitingWork }) {
+            self.analysisJob.routinePause?.cancel()
+            self.analysisJob.readerWait = Task { try? await Task.sleep(for: BackgroundJob.longestReaderWait) }
+        }
+        await self.analysisJob.readerWait?.value
     }
 
     /// Waits for the work in progress. Call it only while the controller is stopping.
@@ -61,6 +77,7 @@ extension Controller {
             self.analysisJob.routinePace = .routineAnalysis
             self.analysisJob.routinePace.took(time, until: .now)
             self.analysisJob.isStarted = false
+            self.analysisJob.readerWait.take()?.cancel()
             self.startBackgroundWork()
         }
     }

@@ -16,7 +16,7 @@ package struct WorkPace: Sendable {
     static let placing = WorkPace(pauses: 2, allowance: .milliseconds(150), longestPause: .seconds(1))
     /// Quick analyses take a thirtieth of the time, and slow ones a sixth.
     static let analysis = WorkPace(pauses: 30, allowance: .zero, longestPause: .seconds(1), leastPauses: 5)
-    /// While no pod waits, analyses take a hundredth of the time.
+    /// While nothing changes for a waiting pod, analyses take a hundredth of the time.
     static let routineAnalysis = WorkPace(pauses: 100, allowance: .zero, longestPause: .seconds(30))
     /// A dry run's packing estimate takes a hundredth of the time, after its first 100 ms.
     static let packingEstimate = WorkPace(pauses: 100, allowance: .seconds(10), longestPause: .seconds(600))

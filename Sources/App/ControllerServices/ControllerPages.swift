@@ -44,6 +44,13 @@ struct ControllerPages: Sendable {
         }
     }
 
+    private var freshReport: PlanReport? {
+        get async {
+            await self.controller.refreshReport()
+            return await self.controller.report
+        }
+    }
+
     func answer(_ request: ServedRequest) async -> ServedAnswer {
         if let answer = await self.guardedAnswer(request) { return answer }
         return await self.plainAnswer(request).gzipped(ifAccepted: request.header("Accept-Encoding"))
@@ -64,7 +71,7 @@ struct ControllerPages: Sendable {
         case "/": return await self.page()
         case "/page.json": return await self.pageDocument(unless: request.header("If-None-Match"))
         case "/plan":
-            guard let report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
+            guard let report = await self.freshReport else { return .text("no plan yet\n", status: 503) }
             return .json(Array(report.json().utf8))
         case "/queue", "/queue.json": return await self.queue(request)
         case let path where ComparisonPages.paths.contains(path):
@@ -81,7 +88,7 @@ struct ControllerPages: Sendable {
 
     /// - Parameter isConfined: Whether the client may read only the namespace that the request names.
     func queue(_ request: ServedRequest, isConfined: Bool = false) async -> ServedAnswer {
-        guard var report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
+        guard var report = await self.freshReport else { return .text("no plan yet\n", status: 503) }
         if isConfined {
             report = report.confined
             report.warnings = []
@@ -121,6 +128,7 @@ struct ControllerPages: Sendable {
 
     private var newestDocument: PageDocument? {
         get async {
+            await self.controller.refreshReport()
             guard let cycle = await self.controller.published?.cycle, var report = await self.controller.report else {
                 return nil
             }
@@ -152,7 +160,7 @@ struct ControllerPages: Sendable {
     ///   accepts.
     /// - Parameter isConfined: Whether the client may ask only about the pods and gangs of `namespace`.
     func explain(_ name: String, in namespace: String?, isConfined: Bool = false) async -> ServedAnswer {
-        guard var report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
+        guard var report = await self.freshReport else { return .text("no plan yet\n", status: 503) }
         if isConfined { report = report.confined } else { report.fleet = await self.controller.fleet() }
         func explained(_ text: String) -> ServedAnswer {
             var answer = ServedAnswer.text(self.note + text)

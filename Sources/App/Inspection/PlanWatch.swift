@@ -24,6 +24,7 @@ struct PlanWatch {
         let printing = Task {
             var last = ""
             while !Task.isCancelled {
+                await controller.refreshReport()
                 if let report = await controller.report {
                     let text = self.run.text(of: report)
                     if text != last, !print(self.clearsScreen ? "\u{1B}[H\u{1B}[2J" + text : text) { return }

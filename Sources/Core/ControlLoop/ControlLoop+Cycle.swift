@@ -42,7 +42,6 @@ extension ControlLoop {
         }
         self.carryOut(outcome, now)
         self.outbox.record(self.records(ofActionsFrom: asked, now))
-        if self.placer.waitingPodCount > outcome.plan.assignments.count { self.analyses.press() }
         self.lastPlacement = (self.cycleCount, now, outcome)
     }
 

@@ -14,7 +14,7 @@ extension ControlLoop {
         guard areFailing != self.isBlind else { return }
         self.cluster.isBlind = areFailing
         self.outbox.requestCycle()
-        self.analyses.press()
+        self.analyses.note(.everything)
     }
 
     // MARK: Records

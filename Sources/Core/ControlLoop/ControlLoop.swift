@@ -211,7 +211,8 @@ public struct ControlLoop: Sendable {
     public mutating func takeMachineEvents() -> [MachineEvent] { self.outbox.take(\.machineEvents) }
 
     private mutating func note(_ event: Event, _ now: Instant) {
-        if !event.isRoutine { self.analyses.press() }
+        let reach: ChangeReach? = self.reach(of: event)
+        if reach == nil { self.analyses.note(.everything) }
         switch event {
         case .observed(let listed):
             let cluster: ObservedCluster = self.health.judge(listed, known: self.cluster, now)
@@ -245,7 +246,7 @@ public struct ControlLoop: Sendable {
         case .finished(let id, let result): return self.finish(id, result, now)
         case .tick: return
         }
-        self.outbox.requestCycle()
+        self.outbox.requestCycle(after: reach ?? .everything)
     }
 
     // MARK: Time
@@ -269,7 +270,7 @@ public struct ControlLoop: Sendable {
     mutating func noteDeadlines(after time: Instant, _ now: Instant) {
         guard self.cycleDeadlines(after: time).contains(where: { $0 <= now }) else { return }
         self.outbox.requestCycle()
-        self.analyses.press()
+        self.analyses.note(.everything)
     }
 
     /// Times at which a new cycle may decide differently, even if no event arrives.
@@ -306,10 +307,10 @@ public struct ControlLoop: Sendable {
 
     /// Schedules a requested cycle. Events that arrive until then share that cycle.
     private mutating func scheduleCycle(_ now: Instant) {
-        let isRequested = self.outbox.takeCycleRequest()
-        guard self.hasSynced, isRequested || self.placer.hasWork else { return }
+        let request: ChangeReach? = self.outbox.takeCycleRequest()
+        guard self.hasSynced, request != nil || self.placer.hasWork else { return }
         let isQuick = self.configuration.worksInBackground
-        if isQuick, isRequested { self.analyses.want() }
+        if isQuick, let request { self.analyses.want(after: request) }
         // A quick cycle is cheaper than a wait. But a gang that may grow gets a better domain if its members are planned
         // together.
         let waits = !isQuick || self.gathering.takeGrowth()

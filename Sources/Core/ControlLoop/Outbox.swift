@@ -8,7 +8,8 @@ struct Outbox: Sendable {
     private var podCalls: [ActionID: (action: Action, sinceMillis: Instant)] = [:]
     private var poolCalls: [ActionID: (kind: PoolAction.Kind, sinceMillis: Instant)] = [:]
     private var standInDecisions: [StandInDecision] = []
-    private var wantsCycle = false
+    /// The largest reach of the changes that wait for a cycle; nil if none does.
+    private var cycleRequest: ChangeReach?
     private var lastActionID: UInt64 = 0
     private var generator: SeededGenerator
     private let waitsMillis: ClosedRange<Int64>
@@ -67,7 +68,9 @@ struct Outbox: Sendable {
         return ActionID(rawValue: self.lastActionID)
     }
 
-    mutating func requestCycle() { self.wantsCycle = true }
+    mutating func requestCycle(after reach: ChangeReach = .waitingWork) {
+        self.cycleRequest = max(self.cycleRequest ?? reach, reach)
+    }
 
     /// How long to wait before an action is repeated. The wait doubles with each failure. It is randomized between half
     /// and all of that value, so that retries by different replicas or for different pods do not coincide.
@@ -139,5 +142,5 @@ struct Outbox: Sendable {
 
     mutating func takeStandInDecisions() -> [StandInDecision] { exchange(&self.standInDecisions, with: []) }
 
-    mutating func takeCycleRequest() -> Bool { exchange(&self.wantsCycle, with: false) }
+    mutating func takeCycleRequest() -> ChangeReach? { self.cycleRequest.take() }
 }

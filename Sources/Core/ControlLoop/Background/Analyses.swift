@@ -18,14 +18,19 @@ struct Analyses: Sendable {
     private var requestCount: UInt64 = 0
     @Indirect private var received: Analysis?
 
-    /// Whether more has happened since the last request than pods that came, got their nodes and went.
-    private(set) var isPressing = true
+    /// The largest reach of the changes since the last request.
+    private(set) var reach: ChangeReach = .everything
+    /// What the last published analysis has left waiting.
+    private(set) var waitingWork: WaitingWork = WaitingWork()
 
-    mutating func press() { self.isPressing = true }
+    mutating func note(_ reach: ChangeReach) { self.reach = max(self.reach, reach) }
 
     var isWanted: Bool { self.present.wishes > self.published.wishes }
 
-    mutating func want() { self.present.wishes += 1 }
+    mutating func want(after reach: ChangeReach) {
+        self.present.wishes += 1
+        self.note(reach)
+    }
 
     mutating func noteNews() { self.present.news += 1 }
 
@@ -34,7 +39,7 @@ struct Analyses: Sendable {
     /// - Returns: The request's number, and whether the cluster has changed since the last published analysis.
     mutating func request() -> (number: UInt64, isNews: Bool) {
         self.requestCount += 1
-        self.isPressing = false
+        self.reach = .nodesWithoutDevices
         self.awaited = (self.requestCount, self.present)
         return (self.requestCount, self.present.news > self.published.news)
     }
@@ -50,6 +55,7 @@ struct Analyses: Sendable {
     mutating func takeResult() -> Analysis? {
         guard let analysis = self.received.take(), let awaited, analysis.number == awaited.number else { return nil }
         self.published = awaited.counts
+        self.waitingWork = analysis.waitingWork
         self.awaited = nil
         return analysis
     }

@@ -9,6 +9,8 @@ package struct Analysis: Sendable {
     var number: UInt64 = 0
     /// Empty unless the analysis ran in the background.
     var snapshotDigest = ""
+    /// Set only by a background analysis with detail `.reasons` and an accepted plan.
+    var waitingWork: WaitingWork = WaitingWork()
     let time: Instant
     let snapshot: ClusterSnapshot
     let outcome: PlanOutcome
@@ -75,6 +77,10 @@ package struct AnalysisRequest: Sendable {
         }
         var analysis = loop.analysis(of: outcome, snapshot, isNews: self.isNews || changes?.isEmpty != true, self.time)
         analysis.number = self.number
+        if detail == .reasons, case .accepted = outcome.verdict {
+            let mayGetNodes: Bool = loop.managesNodes || loop.cleanups.autoscaler != nil
+            analysis.waitingWork = WaitingWork(in: analysis, mayGetNodes: mayGetNodes)
+        }
         if analysis.survey?.steps.isEmpty == false { analysis.snapshotDigest = loop.kept.digest() }
         return analysis
     }

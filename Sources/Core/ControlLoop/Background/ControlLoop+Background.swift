@@ -7,8 +7,17 @@ import SchedulingModel
 extension ControlLoop {
     package var wantsAnalysis: Bool { self.analyses.isWanted && self.now >= self.holdRecord.recallEnd }
 
-    /// Whether no pod waits for the wanted analysis. The report, and the search for empty nodes, can wait longer.
-    package var isAnalysisRoutine: Bool { !self.analyses.isPressing && self.published?.plan.pending.isEmpty == true }
+    /// Whether nothing has changed for any waiting pod. The report, and the search for empty nodes, can wait longer.
+    package var isAnalysisRoutine: Bool {
+        let known: WaitingWork = self.analyses.waitingWork
+        let waitingCount: Int = self.placer.waitingPodCount - (self.lastPlacement?.outcome.plan.assignments.count ?? 0)
+        guard self.analyses.reach < known.relevantReach, waitingCount == known.podCount else { return false }
+        // A pod that has left the queue keeps its old condition until an analysis sees its binding.
+        return self.published?.plan.pending.isEmpty == true || !known.awaitsBindings
+    }
+
+    /// Whether the last published analysis has left any pod without a node.
+    package var hasWaitingWork: Bool { self.analyses.waitingWork.podCount > 0 }
 
     /// Whether a workload could start now, and waits only for the analysis.
     package var isAnalysisAwaited: Bool {
@@ -25,8 +34,7 @@ extension ControlLoop {
 
     /// Asks for an analysis because something that only its report shows has changed.
     package mutating func requestAnalysis() {
-        if self.hasSynced, self.configuration.worksInBackground { self.analyses.want() }
-        self.analyses.press()
+        if self.hasSynced, self.configuration.worksInBackground { self.analyses.want(after: .everything) }
     }
 
     /// Nil unless `wantsAnalysis`.
@@ -58,17 +66,5 @@ extension ControlLoop {
         self.placer.reconsider(plan.queueReservations)
         // A timer that the analysis has set may have run out before the result came.
         self.noteDeadlines(after: analysis.time, now)
-    }
-}
-
-extension Event {
-    /// Whether the event belongs to the usual life of a pod.
-    var isRoutine: Bool {
-        switch self {
-        case .podChanged, .podRemoved, .groupChanged, .groupRemoved, .budgetsChanged, .finished, .tick: true
-        case .observed, .topologyChanged, .poolsChanged, .nodeChanged, .nodeRemoved, .podRefused, .claimChanged,
-            .claimRemoved, .noticed, .poolFinished, .leadershipGained, .leadershipLost:
-            false
-        }
     }
 }

@@ -63,6 +63,8 @@ struct Backlog: Sendable {
     var isEmpty: Bool { self.queues.isEmpty }
     var hasDueWorkloads: Bool { !self.due.isEmpty }
 
+    func contains(_ workload: Workload) -> Bool { self.entries[workload] != nil }
+
     /// Adds a workload that has just been refused. The others of its form are then no longer due.
     mutating func add(_ workload: Workload, as form: WorkloadForm, with ticket: QueueTicket) {
         self.remove(workload)

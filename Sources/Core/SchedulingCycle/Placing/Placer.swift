@@ -236,6 +236,16 @@ package struct Placer: Sendable {
     /// The pods that had no node in the last snapshot.
     package var waitingPodCount: Int { self.directory.unboundCount }
 
+    /// Whether the pod had no node in the last snapshot, and the last plan has neither assigned nor reserved one.
+    package func hasNoPlace(for pod: PodKey) -> Bool {
+        self.directory.unbound.keys.contains(pod) && self.plannedNodes[pod] == nil
+    }
+
+    /// Whether the group's gang was refused, and waits for a change.
+    package func isInBacklog(_ group: PodGroupKey) -> Bool {
+        self.backlog.contains(.gang(self.directory.gangs.gang(of: group)))
+    }
+
     /// When `place` must be called again because a workload has waited too long, in seconds since 1970.
     package var nextOverdueSeconds: Int64? { self.keeper.nextOverdueSeconds }
 
