@@ -14,7 +14,7 @@ enum ChangeReach: Comparable, Sendable {
 }
 
 extension ControlLoop {
-    /// Nil unless the event belongs to the usual life of a pod. Call it before the event is recorded.
+    /// Call it before the event is recorded. Nil means `everything`, even if the event requests no cycle.
     func reach(of event: Event) -> ChangeReach? {
         // The reach is already the largest, so skip the lookups.
         guard self.analyses.reach < .everything else { return .everything }
