@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package release lint format api bench bench-list bench-latency bench-changes bench-jobs bench-closeness bench-compare bench-karpenter bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
+.PHONY: help setup build debug build-tests test test-core transcripts seeds test-all-seeds fuzz fuzz-if-changed package release lint format api bench bench-list bench-latency bench-changes bench-jobs bench-closeness bench-compare bench-karpenter bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -38,6 +38,14 @@ test: setup ## build and pass the tests (ONLY=ControlLoopTests builds just these
 
 test-core: ## the tests of the pure modules, which build no foreign module
 	@$(MAKE) --no-print-directory test ONLY='$(CORE_TESTS)'
+
+transcripts: ## run the control loop's scenarios, with the smallest build (FILTER=text selects files by name)
+	$(SWIFT) build $(DEBUG_FLAGS) --product berth-loop
+	@.build/debug/berth-loop transcripts Tests/ControlLoopTests/Scenarios/*$(FILTER)*.txt
+
+seeds: ## run simulated clusters, with the same build: ARGS='--from 7 --seeds 1 --trace'
+	$(SWIFT) build $(DEBUG_FLAGS) --product berth-loop
+	.build/debug/berth-loop seeds $(or $(ARGS),--seeds 2)
 
 # BERTH_CHECKS compares the incremental state with a rebuilt one at each step, as a debug build does.
 test-all-seeds: ## mostly optimised: all cases of the tests that `make test` samples, and 200 fresh simulations

@@ -42,6 +42,7 @@ let package = Package(
     products: [
         .executable(name: "berth", targets: ["Berth"]),
         .executable(name: "fake-apiserver", targets: ["FakeAPIServerCommand"]),
+        .executable(name: "berth-loop", targets: ["LoopCommand"]),
         .library(name: "KubernetesAPI", targets: ["KubernetesAPI"]),
         .library(name: "SchedulerExtender", targets: ["SchedulerExtender"]),
         .library(
@@ -206,10 +207,10 @@ let package = Package(
         executable(
             "Berth", on: .app,
             imports: [
-                "Advising", "AuditLog", "CBuildInfo", "ClusterHistory", "ClusterImport", "CommandIO", "Comparing",
-                "Controller", "ControllerServices", "HTTPServing",
+                "Advising", "AuditLog", "CBuildInfo", "ChaosBatches", "ClusterHistory", "ClusterImport", "CommandIO",
+                "Comparing", "Controller", "ControllerServices", "HTTPServing",
                 "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient", "SchedulingModel", "ServingAdvisor",
-                "Simulation", "TraceReplay", "TraceRuns", "Uninstalling",
+                "TraceReplay", "TraceRuns", "Uninstalling",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ]),
 
@@ -219,7 +220,19 @@ let package = Package(
                 "CapacityPlanner", "ControlLoop", "ExtenderDecisions", "NodeOrders",
                 "SchedulingCycle", "SchedulingModel",
             ]),
-        module("TestSupport", on: .testing, imports: ["PlacementVerifier", "SchedulingModel"]),
+        module(
+            "ChaosBatches", on: .testing,
+            imports: ["Simulation", .product(name: "ArgumentParser", package: "swift-argument-parser")]),
+        module("ScenarioSupport", on: .testing, imports: ["SchedulingModel"]),
+        module(
+            "LoopTranscripts", on: .testing,
+            imports: ["ControlLoop", "ScenarioSupport", "SchedulingCycle", "SchedulingModel"]),
+        executable(
+            "LoopCommand", on: .testing,
+            imports: [
+                "ChaosBatches", "LoopTranscripts", .product(name: "ArgumentParser", package: "swift-argument-parser"),
+            ]),
+        module("TestSupport", on: .testing, imports: ["PlacementVerifier", "ScenarioSupport", "SchedulingModel"]),
         module("FakeKubernetesAPI", on: .testing, imports: ["CEL", "HTTPTransport", "KubernetesAPI", "Primitives"]),
         executable(
             "FakeAPIServerCommand", on: .testing,
@@ -272,7 +285,10 @@ let package = Package(
             ]),
         tests(
             "ControlLoopTests",
-            imports: ["CapacityPlanner", "ControlLoop", "SchedulingCycle", "SchedulingModel", "TestSupport"],
+            imports: [
+                "CapacityPlanner", "ControlLoop", "LoopTranscripts", "SchedulingCycle", "SchedulingModel",
+                "TestSupport",
+            ],
             exclude: ["Scenarios"]),
         tests(
             "ControllerTests",

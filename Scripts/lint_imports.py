@@ -28,7 +28,12 @@ MODULES = {
                        "Primitives", "FoundationEssentials"},
     "Simulation": {"Core"},
     # For `berth simulate chaos`.
-    "Berth": FLOORS["App"] | {"Simulation"},
+    "Berth": FLOORS["App"] | {"ChaosBatches"},
+    # `berth-loop` must build quickly.
+    "ChaosBatches": {"Core", "Outside", "Simulation"},
+    "LoopTranscripts": {"Core", "Foundation", "ScenarioSupport"},
+    "ScenarioSupport": {"SchedulingModel"},
+    "LoopCommand": {"Outside", "ChaosBatches", "LoopTranscripts"},
 }
 
 

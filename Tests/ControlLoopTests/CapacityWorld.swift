@@ -1,5 +1,6 @@
 import CapacityPlanner
 import ControlLoop
+import LoopTranscripts
 import SchedulingCycle
 import SchedulingModel
 import TestSupport
@@ -25,29 +26,15 @@ struct CapacityWorld: LoopWorld {
     /// Whether the test answers the dry runs too.
     private let triesEvictions: Bool
 
-    static let spot = OfferingKey(instanceType: "box-8", zone: "a", capacityType: .spot)
-    static let onDemand = OfferingKey(instanceType: "box-8", zone: "b", capacityType: .onDemand)
+    static let spot: OfferingKey = SamplePool.spot
+    static let onDemand: OfferingKey = SamplePool.onDemand
 
     static func pool(maxNodes: Int = 10, minNodes: Int = 0) -> NodePool {
-        func offering(_ key: OfferingKey, _ price: Int64) -> NodeOffering {
-            NodeOffering(
-                pool: "gpus", key: key, pricePerHourMicroUSD: price,
-                template: .gpu("template", count: 8, labels: ["topology.kubernetes.io/zone": key.zone]))
-        }
-        return NodePool(
-            name: "gpus", offerings: [offering(self.spot, 1_000_000), offering(self.onDemand, 3_000_000)],
-            minNodes: minNodes, maxNodes: maxNodes)
+        SamplePool.pool(maxNodes: maxNodes, minNodes: minNodes)
     }
 
-    /// `base` with short delays for purchases and scale-downs.
     static func configuration(from base: ControlLoopConfiguration = .releasingAtOnce) -> ControlLoopConfiguration {
-        var configuration = base
-        configuration.purchaseDelayMillis = 0
-        configuration.joinMillis = 600_000
-        configuration.idleMillis = 60_000
-        configuration.settleMillis = 5000
-        configuration.tokenPrefix = "t"
-        return configuration
+        SamplePool.configuration(from: base)
     }
 
     /// Starts the loop with the given nodes and pods, after the provider was listed once.
@@ -88,11 +75,7 @@ struct CapacityWorld: LoopWorld {
             holdsAnalyses: holdsAnalyses, configuration: configuration)
     }
 
-    static func node(_ name: String, taints: [Taint] = []) -> NodeState {
-        var node = NodeState.gpu(name, count: 8, labels: ["topology.kubernetes.io/zone": "a"], taints: taints)
-        node.providerID = "sim:///a/\(name)"
-        return node
-    }
+    static func node(_ name: String, taints: [Taint] = []) -> NodeState { SamplePool.node(name, taints: taints) }
 
     mutating func apply(_ event: Event) { self.apply([event]) }
 
@@ -164,27 +147,4 @@ struct CapacityWorld: LoopWorld {
 
     /// The requested pool actions in short form, in order, such as `record t-1 launching []`.
     var briefs: [String] { self.asked.map(\.kind.brief) }
-}
-
-extension PoolAction.Kind {
-    var brief: String {
-        func text(_ claim: LaunchClaim) -> String {
-            let machines = claim.machines.map { "\($0.id) \($0.phase)" }.joined(separator: ", ")
-            return "\(claim.token) \(claim.count) in \(claim.offering.zone) \(claim.phase) [\(machines)]"
-        }
-        return switch self {
-        case .record(let claim): "record \(text(claim))"
-        case .launch(let claim): "launch \(text(claim))"
-        case .forget(let claim): "forget \(claim.token)"
-        case .delete(_, let machines): "delete \(machines.map(\.rawValue).joined(separator: " "))"
-        case .list(let pool): "list \(pool)"
-        case .taint(let node, let taint, let isPresent): "\(isPresent ? "taint" : "untaint") \(node) \(taint.shortKey)"
-        case .mark(let target, let mark): "mark \(target.key.name) by \(mark.byMillis.map(String.init) ?? "?")"
-        }
-    }
-}
-
-extension Taint {
-    /// The key without the long prefix that hides Berth's taints from cluster-autoscaler.
-    var shortKey: String { Self.renamedKeys.first { $0.value == self.key }?.key ?? self.key }
 }

@@ -1,17 +1,10 @@
 import ControlLoop
+import LoopTranscripts
 import SchedulingCycle
 import SchedulingModel
 import Testing
 
 extension ControlLoopConfiguration {
-    /// The controller's settings for a test that answers the actions itself. A `LoopWorld` answers the other calls too.
-    static var controller: ControlLoopConfiguration {
-        var configuration = Self.controllerDefaults
-        (configuration.storesHolds, configuration.triesEvictions) = (false, false)
-        configuration.epochMillis = 1_000_000_000
-        return configuration
-    }
-
     /// The controller's settings without the two waits before a release: for further members, and for nominations. A
     /// test that answers the actions itself can then expect a release, or none, in answer to an event.
     static var releasingAtOnce: ControlLoopConfiguration {

@@ -1,4 +1,5 @@
 import ControlLoop
+import LoopTranscripts
 import SchedulingModel
 import Testing
 

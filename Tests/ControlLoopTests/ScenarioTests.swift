@@ -1,7 +1,6 @@
 import Foundation
+import LoopTranscripts
 import Testing
-
-@testable import TestSupport
 
 /// The checked-in scenarios of the loop: events in, actions out. `Scenarios/README` describes the format.
 ///
@@ -24,22 +23,19 @@ struct ScenarioTests {
 
     @Test("the loop answers each batch of events with the actions that are written below it", arguments: Self.fileNames)
     func golden(_ fileName: String) throws {
-        let url = Self.folder.appending(path: fileName)
-        var cluster = ScriptedCluster()
-        var rewritten: [String] = []
-        var number = 1
-        for block in try String(contentsOf: url, encoding: .utf8).components(separatedBy: "\n\n") {
-            let lines = block.split(separator: "\n").map(String.init)
-            let end = try #require(lines.firstIndex(of: "----"), "\(fileName):\(number): a block without ----")
-            let input = try lines[..<end].enumerated().filter { !$0.element.hasPrefix("#") }.map {
-                try ScenarioLine(file: fileName, number: number + $0.offset, text: $0.element)
-            }
-            let output = try cluster.run(input)
-            #expect(output == Array(lines[(end + 1)...]), "\(fileName):\(number)")
-            rewritten.append((lines[...end] + output).joined(separator: "\n") + "\n")
-            number += lines.count + 1
+        for difference in try Transcript.run(Self.folder.appending(path: fileName)).differences {
+            Issue.record("\(difference)")
         }
-        guard ProcessInfo.processInfo.environment["BERTH_REWRITE_SCENARIOS"] == "1" else { return }
-        try Data(rewritten.joined(separator: "\n").utf8).write(to: url)
+    }
+
+    @Test("an unexpected action is reported with the line of its block, and the rewritten scenario has it")
+    func difference() throws {
+        let events: String = "node a\nstart\n----\n\npod p\n----\n"
+        let transcript: Transcript = try Transcript(running: events + "0s place p on b\n", file: "f")
+        #expect(
+            transcript.differences.map(\.description) == [
+                "f:5: expected (-) and actual (+) actions differ\n  - 0s place p on b\n  + 0s place p on a"
+            ])
+        #expect(transcript.text == events + "0s place p on a\n")
     }
 }

@@ -1,8 +1,7 @@
 import ControlLoop
+import ScenarioSupport
 import SchedulingCycle
 import SchedulingModel
-
-@testable import TestSupport
 
 /// The cluster of a scenario, with a loop that leads it. Every call succeeds at once and its result is watched at once,
 /// except launches, which the scenario answers. The background work takes no time, unless the scenario delays it.
@@ -48,7 +47,7 @@ struct ScriptedCluster: LoopWorld {
             self.pass(until: self.now + seconds * 1000)
         case "pool":
             self.pools = [
-                CapacityWorld.pool(maxNodes: try line.integer("max") ?? 10, minNodes: try line.integer("min") ?? 0)
+                SamplePool.pool(maxNodes: try line.integer("max") ?? 10, minNodes: try line.integer("min") ?? 0)
             ]
             if let reason = try line.value("forbids").flatMap(NodeDisruptionBudget.Reason.init) {
                 self.pools[0].disruptionBudgets = [NodeDisruptionBudget(limit: .count(0))]
@@ -69,11 +68,11 @@ struct ScriptedCluster: LoopWorld {
             self.events.append(.poolsChanged(self.pools))
         case "node":
             let name = try line.name()
-            var node = CapacityWorld.node(name)
+            var node = SamplePool.node(name)
             node.labels["kubernetes.io/hostname"] = name
             self.put(node)
             guard line.flag("bought") else { return }
-            let machine = ListedMachine(id: MachineID(name), offering: CapacityWorld.spot, token: "old-\(name)")
+            let machine = ListedMachine(id: MachineID(name), offering: SamplePool.spot, token: "old-\(name)")
             self.machines.append(machine)
             self.put(
                 LaunchClaim(
@@ -196,7 +195,7 @@ struct ScriptedCluster: LoopWorld {
     /// Starts a new process, which knows only what the API server has.
     private mutating func start(_ line: inout ScenarioLine) throws(ScenarioError) {
         self.startCount += 1
-        var configuration = CapacityWorld.configuration(from: .controller.ofController)
+        var configuration = SamplePool.configuration(from: .controller.ofController)
         configuration.health.repairs = line.flag("repairs")
         configuration.health.maxSpares = try line.integer("max-spares")
         if line.flag("moves") { configuration.planner.queue.moves = .enabled }

@@ -1,0 +1,54 @@
+import ArgumentParser
+import Simulation
+
+/// A range of seeds with the options of their worlds, for `berth simulate chaos` and `berth-loop seeds`.
+package struct ChaosBatch: ParsableArguments {
+    @Option(help: "Number of seeds.")
+    var seeds: UInt64 = 100
+
+    @Option(help: "The first seed.")
+    var from: UInt64 = 1
+
+    @Flag(help: "Print each step.")
+    var trace = false
+
+    @Flag(help: "Give bought nodes less than their pools promise in every cluster, not only in every third.")
+    var nodesFallShort = false
+
+    @Flag(help: "Give every cluster a queue, broken hardware, a pool, Kueue, moves, and pods that are created late.")
+    var everything = false
+
+    package init() {}
+
+    package func validate() throws {
+        guard self.seeds > 0 else { throw ValidationError("--seeds must be at least 1") }
+        guard !self.from.addingReportingOverflow(self.seeds).overflow else {
+            throw ValidationError("--from and --seeds together are too large")
+        }
+    }
+
+    /// Runs the seeds in order, and returns whether all have passed.
+    ///
+    /// - Parameters:
+    ///   - command: The start of the command that replays a failed seed.
+    ///   - write: Gets the traces, the failures and the summary, in whole lines.
+    package func run(as command: String, write: (String) -> Void) -> Bool {
+        var options = ChaosOptions()
+        options.keepsTrace = self.trace
+        options.nodesFallShort = self.nodesFallShort ? true : nil
+        options.hasEverything = self.everything
+        let flags =
+            (self.nodesFallShort ? "--nodes-fall-short " : "") + (self.everything ? "--everything " : "") + "--trace"
+        var summary = ChaosSummary()
+        for seed in self.from..<self.from + self.seeds {
+            let outcome = ChaosRun.run(seed: seed, options: options)
+            summary.add(outcome)
+            for line in outcome.trace { write(line + "\n") }
+            if let finding = outcome.finding {
+                write("seed \(seed): \(finding)\n  \(command) --seeds 1 --from \(seed) \(flags)\n")
+            }
+        }
+        write(summary.text)
+        return summary.failures == 0
+    }
+}

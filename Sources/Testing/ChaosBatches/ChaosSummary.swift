@@ -1,0 +1,37 @@
+import Simulation
+
+/// The results of many seeds, added up.
+struct ChaosSummary {
+    private var seeds = 0
+    private(set) var failures = 0
+    private var millis: Int64 = 0
+    private var faults: [String: Int] = [:]
+    private var evictions = 0
+    private var launches = 0
+    private var emptied = 0
+    private var questions = 0
+
+    mutating func add(_ outcome: ChaosOutcome) {
+        self.seeds += 1
+        self.millis += outcome.simulatedMillis
+        if outcome.finding != nil { self.failures += 1 }
+        self.evictions += outcome.evictionCount
+        self.launches += outcome.launchCount
+        self.emptied += outcome.emptiedCount
+        self.questions += outcome.questionCount
+        self.faults.merge(outcome.faults, uniquingKeysWith: +)
+    }
+
+    var text: String {
+        let minutes = self.millis / 60_000
+        let total = self.faults.values.reduce(0, +)
+        var text =
+            "\(self.seeds) seeds, \(self.failures) failed; \(minutes / 60) h \(minutes % 60) min simulated, \(total) faults, "
+            + "\(self.evictions) evictions for higher priority, \(self.launches) launches, "
+            + "\(self.emptied) nodes emptied, \(self.questions) calls to the extender\n"
+        for fault in self.faults.sorted(by: { ($1.value, $0.key) < ($0.value, $1.key) }) {
+            text += "  \(fault.key): \(fault.value)\n"
+        }
+        return text
+    }
+}
