@@ -222,7 +222,9 @@ let package = Package(
             ]),
         module(
             "ChaosBatches", on: .testing,
-            imports: ["Simulation", .product(name: "ArgumentParser", package: "swift-argument-parser")]),
+            imports: [
+                "SchedulingModel", "Simulation", .product(name: "ArgumentParser", package: "swift-argument-parser"),
+            ]),
         module("ScenarioSupport", on: .testing, imports: ["SchedulingModel"]),
         module(
             "LoopTranscripts", on: .testing,

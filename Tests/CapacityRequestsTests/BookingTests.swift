@@ -3,7 +3,7 @@ import SchedulingModel
 import TestSupport
 import Testing
 
-@Suite("Requests for capacity")
+@Suite("Requests for capacity", .longCalculation)
 struct BookingTests {
     private static func provisioned(racks: [String] = ["r1", "r1"]) -> BookingWorld {
         var world = BookingWorld(racks: racks)

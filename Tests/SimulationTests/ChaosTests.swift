@@ -1,16 +1,19 @@
 import Foundation
+import SchedulingModel
 import Simulation
 import TestSupport
 import Testing
 
 @Suite("Simulation", .longCalculation)
 struct ChaosTests {
-    @Test("the same seed gives the same outcome, step by step")
+    @Test("the same seed gives the same outcome, step by step, with and without the checks of the state")
     func repeats() {
         var options = ChaosOptions.plain
         options.keepsTrace = true
         options.chaosMillis = 60_000
-        #expect(ChaosRun.run(seed: 7, options: options) == ChaosRun.run(seed: 7, options: options))
+        let unchecked: ChaosOutcome = StateChecks.run(enabled: false) { ChaosRun.run(seed: 7, options: options) }
+        #expect(StateChecks.areEnabled)
+        #expect(ChaosRun.run(seed: 7, options: options) == unchecked)
     }
 
     /// 200 seeds from `BERTH_FRESH_SEED` on, which `make check` takes from the clock.

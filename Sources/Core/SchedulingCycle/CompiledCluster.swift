@@ -18,9 +18,7 @@ public struct CompiledCluster: Sendable {
         if let known = self.state.take() {
             state = known
             if let changes { state.update(changes, to: snapshot) } else { state.update(to: snapshot) }
-            #if DEBUG || BERTH_CHECKS
-            state.checkEquals(SolverState(snapshot))
-            #endif
+            if StateChecks.areEnabled { state.checkEquals(SolverState(snapshot)) }
         } else {
             state = SolverState(snapshot)
         }

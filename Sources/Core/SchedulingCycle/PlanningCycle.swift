@@ -130,15 +130,15 @@ struct PlanningCycle {
         return self.refilled(units, waiting: waiting)
     }
 
-    /// Tries to place one pod or gang, and returns whether all of its pods have a node. In debug builds, also checks
-    /// the solver's incrementally updated totals against a full recount.
+    /// Tries to place one pod or gang, and returns whether all of its pods have a node. With `StateChecks`, also
+    /// checks the solver's incrementally updated totals against a full recount.
     mutating func placeChecked(_ unit: DemandUnit, keptPlacesOnly: Bool) -> Bool {
-        #if DEBUG || BERTH_CHECKS
         let before = self.placedPods.count
         defer {
-            if self.placedPods.count > before, self.configuration.recountsEachStep { self.state.checkInvariants() }
+            if self.placedPods.count > before, self.configuration.recountsEachStep, StateChecks.areEnabled {
+                self.state.checkInvariants()
+            }
         }
-        #endif
         switch unit.subject {
         case .pod(let pod):
             return keptPlacesOnly && !unit.isNominated ? self.placeWhereKept(pod) : self.placeSingle(pod)

@@ -1,4 +1,6 @@
 import ArgumentParser
+import FoundationEssentials
+import SchedulingModel
 import Simulation
 
 /// A range of seeds with the options of their worlds, for `berth simulate chaos` and `berth-loop seeds`.
@@ -27,7 +29,7 @@ package struct ChaosBatch: ParsableArguments {
         }
     }
 
-    /// Runs the seeds in order, and returns whether all have passed.
+    /// Runs the seeds in order, and returns whether all have passed. `BERTH_CHECKS=1` or `0` sets `StateChecks`.
     ///
     /// - Parameters:
     ///   - command: The start of the command that replays a failed seed.
@@ -39,9 +41,13 @@ package struct ChaosBatch: ParsableArguments {
         options.hasEverything = self.everything
         let flags =
             (self.nodesFallShort ? "--nodes-fall-short " : "") + (self.everything ? "--everything " : "") + "--trace"
+        let setting: String? = ProcessInfo.processInfo.environment["BERTH_CHECKS"]
+        let checksState: Bool = setting == "1" || (StateChecks.areEnabled && setting != "0")
         var summary = ChaosSummary()
         for seed in self.from..<self.from + self.seeds {
-            let outcome = ChaosRun.run(seed: seed, options: options)
+            // A failed check traps, so its seed cannot be named afterwards.
+            if setting == "1" { write("checking seed \(seed)\n") }
+            let outcome = StateChecks.run(enabled: checksState) { ChaosRun.run(seed: seed, options: options) }
             summary.add(outcome)
             for line in outcome.trace { write(line + "\n") }
             if let finding = outcome.finding {

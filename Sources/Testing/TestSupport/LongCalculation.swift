@@ -1,5 +1,6 @@
 internal import Dispatch
 internal import Foundation
+internal import SchedulingModel
 internal import Synchronization
 public import Testing
 
@@ -8,13 +9,17 @@ public import Testing
 /// All tests share a pool with one thread per core. A long computation blocks its thread, so a few such computations
 /// would delay every test that depends on time, such as a test that renews a lease. On low-priority threads, the
 /// computations use only the CPU time that other tests leave.
+///
+/// These tests also run in the release build, so the trait turns `StateChecks` on.
 public struct LongCalculation: SuiteTrait, TestTrait, TestScoping {
     public var isRecursive: Bool { true }
 
     public func provideScope(
         for test: Test, testCase: Test.Case?, performing function: @Sendable () async throws -> Void
     ) async throws {
-        try await withTaskExecutorPreference(CalculationThreads.shared) { try await function() }
+        try await withTaskExecutorPreference(CalculationThreads.shared) {
+            try await StateChecks.run(enabled: true, function)
+        }
     }
 }
 

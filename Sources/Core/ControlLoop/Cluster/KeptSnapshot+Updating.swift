@@ -45,11 +45,11 @@ extension KeptSnapshot {
         self.apply(regrouping)
         (changes.changedGroups, changes.removedGroups) = (regrouping.changedGroups, regrouping.removedGroups)
         self.settle(planned.decided, missingGroups: missing)
-        #if DEBUG || BERTH_CHECKS
-        precondition(
-            self.snapshot.whole == planned.whole().snapshot,
-            "the incrementally updated snapshot differs from a rebuilt one")
-        #endif
+        if StateChecks.areEnabled {
+            precondition(
+                self.snapshot.whole == planned.whole().snapshot,
+                "the incrementally updated snapshot differs from a rebuilt one")
+        }
         return changes
     }
 

@@ -24,11 +24,11 @@ struct KeptSnapshot {
     mutating func reviewUnsettledGroups(in cluster: ObservedState, _ decisions: PodDecisions) {
         let groups = self.unsettledGroups.update(self.changedPods, in: cluster, decisions)
         self.changedPods.formUnion(groups.flatMap(cluster.members).map(\.state.key))
-        #if DEBUG || BERTH_CHECKS
-        var rebuilt = UnsettledGroups()
-        _ = rebuilt.update(Set(cluster.pods.values.map(\.state.key)), in: cluster, decisions)
-        precondition(rebuilt == self.unsettledGroups, "the unsettled groups differ from rebuilt ones")
-        #endif
+        if StateChecks.areEnabled {
+            var rebuilt = UnsettledGroups()
+            _ = rebuilt.update(Set(cluster.pods.values.map(\.state.key)), in: cluster, decisions)
+            precondition(rebuilt == self.unsettledGroups, "the unsettled groups differ from rebuilt ones")
+        }
     }
 
     /// Notes that anything may have changed.

@@ -197,9 +197,7 @@ package struct Placer: Sendable {
         self.victimBounds.note(changes, in: self.state)
         self.state.update(changes)
         self.victimBounds.note(changes, in: self.state)
-        #if DEBUG || BERTH_CHECKS
-        self.state.checkEquals(SolverState(self.state.snapshot))
-        #endif
+        if StateChecks.areEnabled { self.state.checkEquals(SolverState(self.state.snapshot)) }
     }
 
     /// Tries the workloads of these pods in the next plan, even if no change seems to help them.
@@ -292,12 +290,12 @@ package struct Placer: Sendable {
         if memory.isSettled, foreignPods.isEmpty, let known = self.resting?.round(for: self.active, atSeconds: now),
             known.plan.reservations == memory.reservations
         {
-            #if DEBUG || BERTH_CHECKS
-            let planned = try self.decide(configuration, memory, atSeconds: now)
-            precondition(
-                planned.nodes == known.nodes && Set(planned.plan.reservations) == Set(known.plan.reservations),
-                "a repeated round differs from a planned one")
-            #endif
+            if StateChecks.areEnabled {
+                let planned = try self.decide(configuration, memory, atSeconds: now)
+                precondition(
+                    planned.nodes == known.nodes && Set(planned.plan.reservations) == Set(known.plan.reservations),
+                    "a repeated round differs from a planned one")
+            }
             round = known
             return round.plan
         }
