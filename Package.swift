@@ -172,9 +172,8 @@ let package = Package(
         module(
             "Advising", on: .app,
             imports: [
-                "BerthSettings", "ClusterImport", "CommandIO", "Controller", "HTTPServing", "KubernetesAPI",
-                "KubernetesClient", "PlanReport", "Primitives", "PrometheusClient", "SchedulingModel", "Services",
-                "ServingAdvisor",
+                "BerthSettings", "ClusterImport", "CommandIO", "KubernetesAPI", "KubernetesClient", "PlanReport",
+                "Primitives", "PrometheusClient", "SchedulingModel", "ServingAdvisor",
             ]),
         module(
             "ControllerServices", on: .app,
@@ -208,8 +207,8 @@ let package = Package(
             "Berth", on: .app,
             imports: [
                 "Advising", "AuditLog", "CBuildInfo", "ChaosBatches", "ClusterHistory", "ClusterImport", "CommandIO",
-                "Comparing", "Controller", "ControllerServices", "HTTPServing",
-                "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient", "SchedulingModel", "ServingAdvisor",
+                "Comparing", "Controller", "ControllerServices", "HTTPServing", "HTTPTransport", "Inspection",
+                "KubernetesAPI", "KubernetesClient", "Primitives", "SchedulingModel", "Services", "ServingAdvisor",
                 "TraceReplay", "TraceRuns", "Uninstalling",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ]),

@@ -4,6 +4,7 @@ import Synchronization
 import Testing
 
 @testable import Advising
+@testable import Berth
 @testable import CommandIO
 
 @Suite("berth advise --watch")

@@ -1,12 +1,12 @@
 import CommandIO
 import Primitives
 import SchedulingModel
-import ServingAdvisor
+package import ServingAdvisor
 
 /// The text output of `berth advise`. The JSON output is in `AdviceReport+JSON.swift`.
-struct AdviceReport {
+package struct AdviceReport {
     /// Nil if the command is only about training.
-    var advice: Advice?
+    package var advice: Advice?
     let workload: Workload
     var training: TrainingReport
     var traffic: LoadedTraffic?
@@ -17,7 +17,7 @@ struct AdviceReport {
     var offering: NodeOffering?
 
     /// The recommendation, the three best options, and what they rest on.
-    var table: String {
+    package var table: String {
         var sections: [[String]] = []
         if let advice {
             let best = self.bestOptions(advice)
@@ -97,7 +97,7 @@ struct AdviceReport {
 
     // MARK: Recommendation
 
-    func recommendation(_ advice: Advice) -> String {
+    package func recommendation(_ advice: Advice) -> String {
         guard let chosen = advice.chosen, let figures = chosen.figures else {
             return "No option can run this service; see the reasons below."
         }
@@ -223,5 +223,5 @@ struct AdviceReport {
 }
 
 extension Advice {
-    var chosen: ServingOption? { self.recommended.map { self.options[$0] } }
+    package var chosen: ServingOption? { self.recommended.map { self.options[$0] } }
 }

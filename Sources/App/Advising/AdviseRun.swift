@@ -50,7 +50,7 @@ package struct AdviseRun {
         } catch { return Self.response(to: error) }
     }
 
-    static func response(to error: any Error) -> CommandResponse {
+    package static func response(to error: any Error) -> CommandResponse {
         switch error {
         case let failure as CommandFailure: .failed(failure.status, ["error: \(failure.message)"])
         case let error as KubernetesError: .failed(.unavailable, ["error: the cluster cannot be read: \(error)"])
@@ -67,7 +67,7 @@ package struct AdviseRun {
         }
     }
 
-    func result() async throws -> (report: AdviceReport, warnings: [String]) {
+    package func result() async throws -> (report: AdviceReport, warnings: [String]) {
         var reader = WorkloadReader()
         if let object { reader.take(try await object.manifest()) }
         for file in self.workloadFiles { try reader.read(InputFile(readingFrom: file)) }

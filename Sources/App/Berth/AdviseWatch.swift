@@ -1,4 +1,5 @@
-package import CommandIO
+import Advising
+import CommandIO
 import Controller
 import FoundationEssentials
 import HTTPServing
@@ -7,7 +8,7 @@ import Services
 import ServingAdvisor
 
 /// Repeats the analysis, and reports changes.
-package struct AdviseWatch: Service {
+struct AdviseWatch: Service {
     let name: String
     let interval: Duration
     let metrics: Metrics
@@ -16,7 +17,7 @@ package struct AdviseWatch: Service {
     var print: @Sendable (String) -> Void = { _ = Terminal.writeOutput($0) }
 
     /// Watches until the process gets a signal to stop.
-    package static func serve(
+    static func serve(
         name: String, every interval: Duration, metricsAt address: ListenAddress?, _ makeRun: @escaping () -> AdviseRun
     ) async throws {
         let metrics = Metrics()
@@ -36,7 +37,7 @@ package struct AdviseWatch: Service {
         try await ServiceGroup(services + [watch]).runUntilSignal()
     }
 
-    package func run() async throws {
+    func run() async throws {
         var last: String?
         while !Task.isCancelled {
             do {
