@@ -275,9 +275,7 @@ let package = Package(
                 "CloudProviders", "ClusterImport", "FakeKubernetesAPI", "HTTPTransport", "KubernetesAPI",
                 "KubernetesClient", "SchedulingModel",
             ]),
-        tests(
-            "ClusterImportTests",
-            imports: ["ClusterImport", "ControlLoop", "KubernetesAPI", "LoopImport", "SchedulingModel", "TestSupport"]),
+        tests("ClusterImportTests", imports: ["ClusterImport", "KubernetesAPI", "SchedulingModel", "TestSupport"]),
         tests(
             "ComparingTests",
             imports: [
@@ -323,6 +321,9 @@ let package = Package(
                 "FakeKubernetesAPI", "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient", "PlanReport",
                 "SchedulingModel",
             ]),
+        tests(
+            "LoopImportTests",
+            imports: ["ClusterImport", "ControlLoop", "KubernetesAPI", "LoopImport", "SchedulingModel", "TestSupport"]),
         tests(
             "PlacementSolverTests", imports: ["PlacementSolver", "SchedulingModel", "TestSupport"],
             resources: [.copy("GangInstances.txt")]),

@@ -1,8 +1,6 @@
 import ClusterImport
-import ControlLoop
 import Foundation
 import KubernetesAPI
-import LoopImport
 import SchedulingModel
 import Testing
 
@@ -28,15 +26,6 @@ struct BerthConfigurationTests {
     func place(text: String, start: String) {
         let findings = BerthConfiguration.read(text, file: "berth.yaml").findings
         #expect(findings.first?.description.hasPrefix(start) == true, "\(findings)")
-    }
-
-    @Test(
-        "machines get longer than 15 minutes to join if a pool boots slowly",
-        arguments: [(300, 900), (1800, 2100)] as [(Int, Int64)])
-    func slowBoot(bootSeconds: Int, joinSeconds: Int64) {
-        let settings = self.read(
-            "pools: [{name: p, instanceTypes: [g5.xlarge], zones: [a], bootSeconds: \(bootSeconds)}]")
-        #expect(ControlLoopConfiguration(settings.configuration).joinMillis == joinSeconds * 1000)
     }
 
     @Test("the example in docs/reference/configuration.md is valid and has the described values")
