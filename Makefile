@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core transcripts seeds test-all-seeds fuzz fuzz-if-changed package release lint format api bench bench-list bench-latency bench-changes bench-jobs bench-closeness bench-compare bench-karpenter bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
+.PHONY: help setup build debug build-tests test test-core transcripts seeds test-all-seeds test-fixed-seeds test-solver test-fresh-seeds fuzz fuzz-if-changed package release lint format api bench bench-list bench-latency bench-changes bench-jobs bench-closeness bench-compare bench-karpenter bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -8,13 +8,17 @@ SEED  ?= $(shell date +%s)000
 # Every debug build gets these flags, because other flags rebuild everything. They save a quarter of the time;
 # `make test DEBUG_FLAGS=` builds for a debugger. The index store stays, because SwiftPM finds tests in it.
 DEBUG_FLAGS ?= -debug-info-format none -Xswiftc -index-ignore-system-modules
+# Every optimised build in .build gets these, so that seeds, benchmarks and packages share it. Scripts/package.sh too.
+RELEASE_FLAGS ?= -debug-info-format none
 # The test modules that need neither a foreign module nor a C library.
 CORE_TESTS := PrimitivesTests SchedulingModelTests PlacementSolverTests PlacementVerifierTests SchedulingCycleTests \
 	CapacityPlannerTests ControlLoopTests ServingAdvisorTests PlanReportTests SimulationTests TraceReplayTests
 # Suites that use `Sample`, in modules that take longer to optimise than these suites take to run.
 SAMPLED_SUITES := AdviseRun|OpenbBaseline|SchedulerExtender|Incremental(Importer|Expansion)|ClusterDump|SpotReplay|NUMA
-# The other test modules that use it.
-SAMPLED_TESTS := CapacityRequestsTests PlacementSolverTests SchedulingCycleTests SimulationTests
+# The other test modules that use it. These share the release build, so only `Simulation` is `@testable` for them.
+SAMPLED_TESTS := CapacityRequestsTests SimulationTests
+# These need `@testable` for the core. That changes how it is optimised, so they have a build of their own.
+SOLVER_TESTS := PlacementSolverTests SchedulingCycleTests
 
 help: ## list the targets
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-18s %s\n", $$1, $$2 }'
@@ -23,7 +27,7 @@ setup: ## install the Debian packages that are missing (libsimdjson-dev, ...)
 	@Scripts/setup.sh
 
 build: setup ## build the berth executable, optimised: .build/release/berth
-	BERTH_COMMIT=$$(git rev-parse --short=8 HEAD 2>/dev/null || echo unknown) $(SWIFT) build -c release --product berth
+	BERTH_COMMIT=$$(git rev-parse --short=8 HEAD 2>/dev/null || echo unknown) $(SWIFT) build -c release $(RELEASE_FLAGS) --product berth
 
 debug: setup ## build berth and fake-apiserver quickly, without optimisation: .build/debug
 	$(SWIFT) build $(DEBUG_FLAGS) --product berth
@@ -47,11 +51,23 @@ seeds: ## run simulated clusters, with the same build: ARGS='--from 7 --seeds 1 
 	$(SWIFT) build $(DEBUG_FLAGS) --product berth-loop
 	.build/debug/berth-loop seeds $(or $(ARGS),--seeds 2)
 
-# BERTH_CHECKS compares the incremental state with a rebuilt one at each step, as a debug build does.
-test-all-seeds: ## mostly optimised: all cases of the tests that `make test` samples, and 200 fresh simulations
-	BERTH_ALL_SEEDS=1 BERTH_FRESH_SEED=$(SEED) BERTH_TARGETS='$(SAMPLED_TESTS)' \
-		$(SWIFT) test -c release -debug-info-format none -Xswiftc -DBERTH_CHECKS --scratch-path .build-seeds
+test-all-seeds: test-fixed-seeds test-solver test-fresh-seeds ## the next three targets
+
+# Without --skip-build, `swift test` would optimise every module again, for `@testable`.
+test-fixed-seeds: setup ## mostly optimised: all cases of the tests that `make test` samples, except the solver's
+	BERTH_TARGETS='$(SAMPLED_TESTS)' $(SWIFT) build -c release $(RELEASE_FLAGS) --build-tests
+	BERTH_ALL_SEEDS=1 BERTH_TARGETS='$(SAMPLED_TESTS)' $(SWIFT) test -c release $(RELEASE_FLAGS) --skip-build
 	BERTH_ALL_SEEDS=1 $(SWIFT) test $(DEBUG_FLAGS) --filter '\.($(SAMPLED_SUITES))Tests/'
+
+test-solver: ## optimised: all cases of the tests of the solver and the scheduling cycle
+	BERTH_ALL_SEEDS=1 BERTH_TARGETS='$(SOLVER_TESTS)' \
+		$(SWIFT) test -c release $(RELEASE_FLAGS) -Xswiftc -DBERTH_CHECKS --scratch-path .build-seeds
+
+test-fresh-seeds: ## optimised: 200 simulations from SEED on, and 100 with --everything
+	$(SWIFT) build -c release $(RELEASE_FLAGS) --product berth-loop
+	export BERTH_CHECKS=1; failed=0; \
+		.build/release/berth-loop seeds --from $(SEED) --seeds 200 || failed=$$?; \
+		.build/release/berth-loop seeds --from $(SEED) --seeds 100 --everything && exit $$failed
 
 fuzz: setup ## feed random bytes to everything that reads outside input
 	Scripts/fuzz.sh
@@ -131,11 +147,11 @@ bench-growth: build #: print how the time and output of berth plan grow with a c
 	Scripts/bench_growth.py .build/release/berth $(SHAPES)
 
 bench-extender: build #: ask the extender over HTTP 500 times a second with 5,000 nodes, and print the times
-	$(SWIFT) build -c release --product fake-apiserver
+	$(SWIFT) build -c release $(RELEASE_FLAGS) --product fake-apiserver
 	@Scripts/bench_extender.py .build/release
 
 bench-releases: build #: bind and release pods on a fake cluster of 5,000 nodes, and race gangs with ordinary pods (ARGS: see the script)
-	$(SWIFT) build -c release --product fake-apiserver
+	$(SWIFT) build -c release $(RELEASE_FLAGS) --product fake-apiserver
 	@Scripts/bench_releases.py .build/release $(ARGS)
 
 bench-instructions: build #: count the hot paths' instructions with callgrind and hold them against Benchmarks/instructions.json

@@ -20,11 +20,11 @@ enum Floor: String {
 
 func module(
     _ name: String, on floor: Floor, imports: [Target.Dependency] = [], exclude: [String] = [],
-    linkerSettings: [LinkerSetting]? = nil
+    swiftSettings: [SwiftSetting] = [], linkerSettings: [LinkerSetting]? = nil
 ) -> Target {
     .target(
         name: name, dependencies: imports, path: "Sources/\(floor.rawValue)/\(name)", exclude: exclude,
-        swiftSettings: strict, linkerSettings: linkerSettings)
+        swiftSettings: strict + swiftSettings, linkerSettings: linkerSettings)
 }
 
 func executable(_ name: String, on floor: Floor, imports: [Target.Dependency]) -> Target {
@@ -218,7 +218,9 @@ let package = Package(
             imports: [
                 "CapacityPlanner", "ControlLoop", "ExtenderDecisions", "NodeOrders",
                 "SchedulingCycle", "SchedulingModel",
-            ]),
+            ],
+            // Its tests also run in the release build, whose other modules do not allow `@testable`.
+            swiftSettings: [.unsafeFlags(["-enable-testing"], .when(configuration: .release))]),
         module(
             "ChaosBatches", on: .testing,
             imports: [

@@ -4,7 +4,7 @@
 # usage: package.sh [--no-image] [--executable FILE] [--scratch-path FOLDER] [--image-root FOLDER] [FOLDER]
 #   FOLDER           dist if left out
 #   --executable     takes this release build with a static Swift runtime, and builds nothing
-#   --scratch-path   the build's folder, which has the licences of the Swift packages; .build-package if left out
+#   --scratch-path   the build's folder, which has the licences of the Swift packages; .build if left out
 #   --image-root     also writes the image's files into this folder
 set -euo pipefail
 umask 022
@@ -19,7 +19,7 @@ while [[ ${1:-} == -* ]]; do
     esac
 done
 cd "$(dirname "$0")/.."
-build=${build:-.build-package}
+build=${build:-.build}
 out=$(mkdir -p "${1:-dist}" && cd "${1:-dist}" && pwd)
 version=$(Scripts/version.py)
 architecture=$(dpkg --print-architecture)
@@ -34,6 +34,7 @@ Scripts/setup.sh ca-certificates dpkg-dev libyaml-0-2
 
 if [ -z "$executable" ]; then
     # The Swift runtime is linked in. What stays dynamic is Debian's: the package declares it, the archive and the image bring it.
+    # The other flags are those of `make build`, whose objects this build shares.
     swift build -c release --product berth --static-swift-stdlib -debug-info-format none --scratch-path "$build"
     executable=$build/release/berth
 fi

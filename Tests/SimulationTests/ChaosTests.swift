@@ -1,4 +1,3 @@
-import Foundation
 import SchedulingModel
 import Simulation
 import TestSupport
@@ -16,12 +15,7 @@ struct ChaosTests {
         #expect(ChaosRun.run(seed: 7, options: options) == unchecked)
     }
 
-    /// 200 seeds from `BERTH_FRESH_SEED` on, which `make check` takes from the clock.
-    private static let freshSeeds: [UInt64] =
-        ProcessInfo.processInfo.environment["BERTH_FRESH_SEED"].flatMap { UInt64($0) }.map { Array($0..<$0 + 200) }
-        ?? []
-
-    @Test("every rule holds under faults", arguments: Sample.first(2, of: UInt64(1)...4) + freshSeeds)
+    @Test("every rule holds under faults", arguments: Sample.first(2, of: UInt64(1)...4))
     func holds(seed: UInt64) {
         let outcome = ChaosRun.run(seed: seed)
         #expect(outcome.finding == nil, "berth simulate chaos --seeds 1 --from \(seed) --trace")
