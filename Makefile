@@ -1,9 +1,9 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core transcripts seeds test-all-seeds test-fixed-seeds test-solver test-fresh-seeds fuzz fuzz-if-changed package release lint format api bench bench-list bench-latency bench-changes bench-jobs bench-closeness bench-compare bench-karpenter bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
+.PHONY: help setup build debug build-tests test test-core transcripts seeds test-all-seeds test-fixed-seeds test-solver test-fresh-seeds fuzz fuzz-if-changed fuzz-corpus package release lint format api bench bench-list bench-latency bench-changes bench-jobs bench-closeness bench-compare bench-karpenter bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check soak clean
 
 SWIFT ?= swift
-# The first of the simulation seeds that `make check` runs: others every time, and printed.
+# The first of the simulation seeds that `make soak` runs: others every time, and printed.
 SEED  ?= $(shell date +%s)000
 # Every debug build gets these flags, because other flags rebuild everything. They save a quarter of the time;
 # `make test DEBUG_FLAGS=` builds for a debugger. The index store stays, because SwiftPM finds tests in it.
@@ -74,6 +74,9 @@ fuzz: setup ## feed random bytes to everything that reads outside input
 
 fuzz-if-changed: setup
 	Scripts/fuzz_if_changed.sh
+
+fuzz-corpus: setup
+	Scripts/fuzz_if_changed.sh 0
 
 package: setup ## make the archive, Debian package, chart and image for this machine's architecture: dist/
 	@Scripts/package.sh
@@ -185,12 +188,15 @@ e2e: debug ## manifests against schemas; alert rules; the controller under their
 e2e-nodes: debug ## the chart on real kubelets with containerd, as root (PLAYS: see e2e/nodes/run.sh --help)
 	@e2e/nodes/run.sh $(PLAYS)
 
-check: ## all that a change must pass: lint, tests, generated files, all seeds, and a fuzz run if a reader changed
+check: ## all that a change must pass: lint, tests, generated files, fixed seeds, and the fuzzer's corpus
 	$(MAKE) --no-print-directory lint
 	$(MAKE) --no-print-directory test
 	Scripts/generate_reference.py --check .build/debug/berth
 	Scripts/public_api.py --check
-	$(MAKE) --no-print-directory -j 2 --output-sync test-all-seeds fuzz-if-changed
+	$(MAKE) --no-print-directory -j 2 --output-sync test-fixed-seeds fuzz-corpus
+
+soak: setup ## look for new faults: fresh simulations, a fresh fuzz run, and all cases of the solver's tests
+	FUZZ_SEED=$${FUZZ_SEED:-$$(date +%s)} $(MAKE) --no-print-directory -k -j 2 --output-sync test-fresh-seeds test-solver fuzz
 
 clean: ## remove what the build made
 	$(SWIFT) package clean

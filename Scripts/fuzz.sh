@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
 # Feeds random bytes to everything that reads what came from outside: Scripts/fuzz.sh [RUNS [TARGET…]], 20,000 runs of each target by default.
 # Targets: manifest (files to the planner's snapshot), watch (the framing of watches), kubeconfig, json (the decoder and its copies), expression (CEL).
-# Each starts from Fuzz/corpus-TARGET with a fixed seed and ends after its runs, however long the machine takes, so equal code gives an equal run.
+# Each starts from Fuzz/corpus-TARGET with the seed FUZZ_SEED (default 1) and ends after its runs, however long the machine takes, so equal code gives an equal run.
+# With 0 runs, each only reads its corpus.
 # The targets run side by side; one that is not through after an hour fails.
 # What is found goes to .build-fuzz and is printed as a command that replays it.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 runs=${1:-20000}
+seed=${FUZZ_SEED:-1}
 targets=("${@:2}")
 [ ${#targets[@]} -gt 0 ] || targets=(json watch kubeconfig manifest expression)
 scratch=.build-fuzz
@@ -61,11 +63,11 @@ fuzz() {
     mkdir -p "$scratch/corpus-$target"
     dictionary=()
     [ ! -f "Fuzz/$target.dict" ] || dictionary=("-dict=Fuzz/$target.dict")
-    if ! "$scratch/$target-fuzz" -runs="$runs" -max_total_time=3600 -timeout=60 -seed=1 -rss_limit_mb=2048 -max_len=8192 \
+    if ! "$scratch/$target-fuzz" -runs="$runs" -max_total_time=3600 -timeout=60 -seed="$seed" -rss_limit_mb=2048 -max_len=8192 \
         "${dictionary[@]}" -artifact_prefix="$scratch/" -print_final_stats=0 \
         "$scratch/corpus-$target" "Fuzz/corpus-$target" >"$scratch/$target.log" 2>&1; then
         tail -n 40 "$scratch/$target.log" >&2
-        echo "fuzz: $target failed; replay with: ASAN_OPTIONS=detect_leaks=0 $scratch/$target-fuzz FILE" >&2
+        echo "fuzz: $target failed with seed $seed; replay with: ASAN_OPTIONS=detect_leaks=0 $scratch/$target-fuzz FILE" >&2
         exit 1
     fi
     read -r done_runs seconds < <(sed -nE 's/^Done ([0-9]+) runs in ([0-9]+) second.*/\1 \2/p' "$scratch/$target.log")

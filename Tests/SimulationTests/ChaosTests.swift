@@ -15,7 +15,7 @@ struct ChaosTests {
         #expect(ChaosRun.run(seed: 7, options: options) == unchecked)
     }
 
-    @Test("every rule holds under faults", arguments: Sample.first(2, of: UInt64(1)...4))
+    @Test("every rule holds under faults", arguments: Sample.first(2, of: UInt64(1)...20))
     func holds(seed: UInt64) {
         let outcome = ChaosRun.run(seed: seed)
         #expect(outcome.finding == nil, "berth simulate chaos --seeds 1 --from \(seed) --trace")
