@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core transcripts seeds test-all-seeds test-fixed-seeds test-solver test-fresh-seeds fuzz fuzz-if-changed fuzz-corpus package release lint format api bench bench-list bench-latency bench-changes bench-jobs bench-closeness bench-compare bench-karpenter bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check soak clean
+.PHONY: help setup build debug build-tests test test-core transcripts seeds test-all-seeds test-fixed-seeds test-solver test-fresh-seeds fuzz fuzz-if-changed fuzz-corpus package release lint lint-changed format api bench bench-list bench-latency bench-changes bench-jobs bench-closeness bench-compare bench-karpenter bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check soak clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make soak` runs: others every time, and printed.
@@ -87,8 +87,11 @@ release: ## package, then push and sign the image and the chart: REGISTRY=host/p
 lint: ## formatting, module borders, forbidden constructs; ruff, mypy and shellcheck
 	@Scripts/lint.sh
 
+lint-changed: ## the same, but its slow checks only for uncommitted changes
+	@Scripts/lint.sh --changed
+
 format: ## format all Swift files in place
-	$(SWIFT) format --in-place --recursive Sources Tests Package.swift $(wildcard Benchmarks/*.swift Benchmarks/Sources Fuzz)
+	$(SWIFT) format --in-place --parallel --recursive Sources Tests Package.swift $(wildcard Benchmarks/*.swift Benchmarks/Sources Fuzz)
 
 api: debug ## list the public API of the library products again: api/
 	@Scripts/public_api.py

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # The rules a change must keep: formatting, what each module may import, and what product code may not contain.
 # Prints every breach and exits 1 if there is one.
+# With --changed, checks the format only of Swift files that differ from HEAD, and the scripts only if one differs.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 failed=0
@@ -17,15 +18,27 @@ done
 swift_files() {
     find "$@" -name .build -prune -o -name '*.swift' -print
 }
-mapfile -t all_swift < <(swift_files "${swift_paths[@]}")
-swift format lint --strict "${all_swift[@]}" || fail "formatting; 'make format' repairs most of it"
+changed_files() {
+    git diff --name-only --diff-filter=d HEAD -- "$@"
+    git ls-files --others --exclude-standard -- "$@"
+}
+lints_scripts=yes
+if [ "${1:-}" = --changed ]; then
+    mapfile -t formatted < <(changed_files '*.swift')
+    [ -n "$(changed_files '*.py' '*.sh' .ci Scripts pyproject.toml)" ] || lints_scripts=no
+else
+    mapfile -t formatted < <(swift_files "${swift_paths[@]}")
+fi
+if [ ${#formatted[@]} -gt 0 ]; then
+    swift format lint --strict --parallel "${formatted[@]}" || fail "formatting; 'make format' repairs most of it"
+fi
 
 Scripts/lint_imports.py || fail "imports; docs/architecture.md has the rules"
 Scripts/lint_links.py || fail "links and paths of the manual"
 Scripts/lint_words.py >/dev/null || fail "length of the manual; drop rare details, and keep the examples"
 Scripts/version.py >/dev/null || fail "copies of the version"
 Scripts/made_up_week.py --check || fail "generated examples"
-Scripts/lint_scripts.sh || fail "Python or shell scripts"
+[ "$lints_scripts" = no ] || Scripts/lint_scripts.sh || fail "Python or shell scripts"
 
 # Nothing from the outside reaches a trap, and no half-done work is delivered.
 forbid() {
