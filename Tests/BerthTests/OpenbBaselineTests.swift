@@ -6,13 +6,11 @@ import TraceReplay
 @testable import TraceRuns
 
 /// The published traces are not in the repository. `BERTH_OPENB` names their folder, as `TRACES` does for `make bench-openb`.
-private let openbFolder = URL(
-    filePath: ProcessInfo.processInfo.environment["BERTH_OPENB"] ?? "\(#filePath)/../../../../shared/traces/openb"
-).standardized
+private let openbFolder: String = ProcessInfo.processInfo.environment["BERTH_OPENB"] ?? ""
 
 /// Runs two traces of the benchmark, each with another seed: the baselines reproduce the published figures, and Berth's
 /// policy is better.
-@Suite("openb baselines", .enabled(if: FileManager.default.fileExists(atPath: openbFolder.path), "set BERTH_OPENB"))
+@Suite("openb baselines", .enabled(if: !openbFolder.isEmpty, "set BERTH_OPENB"))
 struct OpenbBaselineTests {
     struct Published: Sendable, CustomTestStringConvertible {
         let trace: String
@@ -30,7 +28,7 @@ struct OpenbBaselineTests {
     ]
 
     private func text(_ name: String) throws -> String {
-        try TraceFile.text(at: openbFolder.appending(path: name).path)
+        try TraceFile.text(at: "\(openbFolder)/\(name)")
     }
 
     private func trace(_ name: String) throws -> OpenbTrace {
