@@ -79,29 +79,6 @@ struct AuditorTests {
         #expect(finding(cpuMillis: 1000, [node]) == nil)
     }
 
-    @Test("a purchase for a pod that fits on a machine which is already bought is found")
-    func boughtTwice() {
-        var world = ChaosWorld(seed: 1, options: ChaosOptions.plain)
-        world.cloud = SimulatedCloud(pools: [AuditorEndTests.pool()])
-        var replica = SimulatedReplica(seed: 1, seesWhole: true)
-        let workload = SimulatedWorkload(name: "w", podCount: 1, devicesPerPod: 8, priority: 0, mechanism: .binding)
-        let pod = ObservedPod(state: workload.pod(0), uid: "u1", version: 1, mechanism: .binding)
-        replica.view.pods = [pod.state.key: pod]
-        replica.view.pools = world.cloud.pools
-        var configuration = ControlLoopConfiguration()
-        (configuration.tokenPrefix, configuration.trustsClaims, configuration.purchaseDelayMillis) = ("r", true, 0)
-        replica.loop = ControlLoop(configuration: configuration)
-        _ = replica.loop.apply([.leadershipGained, .observed(replica.view.cluster(Topology()))], atMillis: 0)
-        _ = replica.loop.apply(.tick, atMillis: 60_000)
-        let (actions, before) = (replica.loop.takePoolActions(), world)
-        world.auditor.checkPurchases(actions, of: replica, before)
-        #expect(world.auditor.finding == nil)
-        replica.view.claims["t"] = LaunchClaim(
-            token: "t", pool: "gpus", offering: AuditorEndTests.spot, count: 1, sinceMillis: 0)
-        world.auditor.checkPurchases(actions, of: replica, before)
-        #expect(world.auditor.finding == "box-8 spot in a is bought twice for [ml/w-0] at 0")
-    }
-
     @Test("a machine that is deleted while pods run on it is found, and an incomplete gang that no plan explains")
     func placedPod() throws {
         var world = ChaosWorld(seed: 1, options: ChaosOptions.plain)

@@ -20,6 +20,9 @@ package struct ChaosBatch: ParsableArguments {
     @Flag(help: "Give every cluster a queue, broken hardware, a pool, Kueue, moves, and pods that are created late.")
     var everything = false
 
+    @Flag(help: "Let work arrive together at a cloud without faults in every cluster, not only in every seventh.")
+    var rush: Bool = false
+
     package init() {}
 
     package func validate() throws {
@@ -40,11 +43,13 @@ package struct ChaosBatch: ParsableArguments {
         options.nodesFallShort = self.nodesFallShort ? true : nil
         options.hasEverything = self.everything
         let flags =
-            (self.nodesFallShort ? "--nodes-fall-short " : "") + (self.everything ? "--everything " : "") + "--trace"
+            (self.nodesFallShort ? "--nodes-fall-short " : "") + (self.everything ? "--everything " : "")
+            + (self.rush ? "--rush " : "") + "--trace"
         let setting: String? = ProcessInfo.processInfo.environment["BERTH_CHECKS"]
         let checksState: Bool = setting == "1" || (StateChecks.areEnabled && setting != "0")
         var summary = ChaosSummary()
         for seed in self.from..<self.from + self.seeds {
+            options.isRush = self.rush || seed % 7 == 5 && !self.everything && !self.nodesFallShort
             // A failed check traps, so its seed cannot be named afterwards.
             if setting == "1" { write("checking seed \(seed)\n") }
             let outcome = StateChecks.run(enabled: checksState) { ChaosRun.run(seed: seed, options: options) }

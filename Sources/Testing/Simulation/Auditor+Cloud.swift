@@ -109,6 +109,12 @@ extension Auditor {
             let name: NodeName = NodeName(machine.id.rawValue)
             return world.store.workPods(on: name).isEmpty && !awaited.contains(name)
         }
+        let reported: [NodeName] =
+            world.leaseHolder.flatMap { world.replicas[$0].loop.published?.keptNodes.map(\.node) } ?? []
+        for name in living.map({ NodeName($0.id.rawValue) })
+        where world.store.workPods(on: name).isEmpty && awaited.contains(name) && !reported.contains(name) {
+            return "machine \(name) stays empty, and no plan says why"
+        }
         // A machine that is leaving does not count towards the minimum, even while pods finish on it.
         let leaving = Set(world.store.claims.values.flatMap(\.machines).filter { $0.phase == .leaving }.map(\.id))
         let used = Set(living.map(\.id)).subtracting(empty.map(\.id)).subtracting(leaving)

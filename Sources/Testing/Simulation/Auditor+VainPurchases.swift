@@ -1,9 +1,30 @@
 import CapacityPlanner
+import ControlLoop
 import SchedulingModel
 
 /// Checks that Berth stops buying an offering for pods once an existing node of that offering shows that the pods do
 /// not fit. Real nodes may have less than the pool's template declares.
 extension Auditor {
+    mutating func checkPurchases(_ actions: [PoolAction], of replica: SimulatedReplica, _ world: ChaosWorld) {
+        guard world.now > self.forgiveUntilMillis, replica.isBuying(actions),
+            let published = replica.loop.published, let purchases = published.purchases?.purchases, !purchases.isEmpty
+        else { return }
+        self.checkOrdinaryPods(in: purchases, of: replica, world)
+        // A replica that takes over a launch claim restarts the wait for its machines, so allow twice the join time.
+        let settled = world.now - 2 * replica.loop.configuration.joinMillis
+        for purchase in purchases {
+            // The wait also restarts if the replica learns late that a launch is complete.
+            let isAwaited = replica.view.claims.values.contains {
+                $0.offering == purchase.offering && $0.phase == .launched && $0.sinceMillis > settled
+            }
+            guard
+                let finding = Self.vainPurchase(
+                    purchase, by: published.snapshot, world.cloud, settledBefore: isAwaited ? .min : settled)
+            else { continue }
+            self.report("\(finding) at \(world.now)")
+        }
+    }
+
     /// - Parameters:
     ///   - snapshot: The snapshot on which the purchase was based.
     ///   - time: Nodes whose machines were created after this time may still lack labels.

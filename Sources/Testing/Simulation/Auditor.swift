@@ -31,6 +31,7 @@ struct Auditor {
     var unreportedSince: [PodGroupKey: Int64] = [:]
     var departures: Departures = Departures()
     var reclaims: Reclaims = Reclaims()
+    var machineUse: MachineUse = MachineUse()
     /// The gangs that an eviction has left below their minimum.
     var tears: [PodGroupKey: Tear] = [:]
     var healthCounts = HealthCounts()

@@ -61,6 +61,10 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     case countsJobsFirst
     /// A take-back evicts replicas as if they had consented.
     case takesReplicasFirst
+    /// A bought machine does not count between the registration of its node and its readiness.
+    case forgetsJoiningNodes
+    /// Berth buys its first machines without regard to the guarantees, and places pods with them.
+    case buysWithoutGuarantees
 
     /// Deadlines at or after this time count as never. A run does not wait for them.
     static let neverMillis: Int64 = 1 << 50
@@ -87,6 +91,9 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     private func distorted(node: NodeState) -> NodeState {
         var node = node
         if self == .ignoresFaults { node.healthFacts.reports = [] }
+        if self == .forgetsJoiningNodes, node.taints.contains(.notReady) {
+            node.taints = [Taint(key: "node.kubernetes.io/unreachable", effect: .noSchedule)]
+        }
         if self == .takesRetirementForInterruption, node.taints.contains(.beingDeleted) {
             node.taints.append(Taint(key: "aws-node-termination-handler/spot-itn", effect: .noSchedule))
         }
@@ -118,7 +125,7 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
         case .ignoresPodsOfRequests, .ignoresDeletedRequests: break
         case .ignoresSuccessors, .keepsRestOfGang, .keepsRequests, .takesDevicesOfOthers, .forgetsPlanWhenAsked: break
         case .ignoresFaults, .hidesStalledGangs, .ignoresKubelets: break
-        case .ignoresCrashes, .countsJobsFirst, .takesReplicasFirst: break
+        case .ignoresCrashes, .countsJobsFirst, .takesReplicasFirst, .forgetsJoiningNodes, .buysWithoutGuarantees: break
         }
     }
 }

@@ -42,6 +42,8 @@ public struct ChaosOptions: Hashable, Sendable {
     /// Whether Berth moves pods for gangs. Such a world also has streams, leaders that are created first,
     /// broken hardware, Kueue and a pool.
     package var hasEverything = false
+    /// Whether work arrives in bursts at a cloud without faults, so that no machine may stay unused.
+    package var isRush: Bool = false
     /// A rule that the simulated Berth breaks on purpose, to test that the auditor detects it.
     public var brokenRule: BrokenRule?
 
@@ -84,7 +86,7 @@ public struct ChaosOutcome: Hashable, Sendable {
 /// The same seed and options give the same outcome on every machine.
 public enum ChaosRun {
     public static func run(seed: UInt64, options: ChaosOptions = ChaosOptions()) -> ChaosOutcome {
-        var world = ChaosWorld(seed: seed, options: options)
+        var world = ChaosWorld(seed: seed, options: options.isRush ? options.withoutFaultsOfNodes : options)
         let finding = world.run()
         if finding != nil { world.noteLastPlan() }
         return ChaosOutcome(

@@ -32,7 +32,7 @@ extension ChaosWorld {
     }
 
     mutating func fate() -> Fate {
-        if self.isHealing { return .done }
+        if self.isHealing { return self.isRush ? self.fateInRush() : .done }
         if self.now < self.turnedAwayUntilMillis { return .unavailable }
         if self.now < self.startingUntilMillis { return self.generator.pick([.unavailable, .rejected]) }
         guard self.generator.once(in: self.options.callFaultOdds) else { return .done }

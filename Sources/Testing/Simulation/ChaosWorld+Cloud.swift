@@ -60,7 +60,6 @@ extension ChaosWorld {
                 let refusals: [LaunchRefusal] = self.cloud.seller == .cloud ? [.quota, .denied, .invalid] : [.denied]
                 self.after(quick, reply(.refused(self.generator.pick(refusals))))
             } else {
-                if case .record(let claim) = action.kind { self.replicas[index].purchases.noteRefused(claim) }
                 self.after(quick, reply(.rejected("denied by a policy")))
             }
         case .crash:
@@ -84,10 +83,6 @@ extension ChaosWorld {
         self.auditor.noteAnswer(
             to: id, result, from: "\(index).\(generation)", atMillis: self.now + self.replicas[index].clockOffset)
         self.note("replica \(index) hears \(id) \(result)")
-        if case .machines(let listed) = result {
-            let gone = Set(self.cloud.instances.values.filter(\.isGone).map(\.id))
-            self.replicas[index].purchases.unlistedMachines = gone.subtracting(listed.map(\.id))
-        }
         self.apply(.poolFinished(id, result), to: index)
     }
 
@@ -165,7 +160,6 @@ extension ChaosWorld {
         }
         guard !self.generator.once(in: 4), let leader = self.leaseHolder, self.replicas[leader].isAlive else { return }
         let takenAt = self.now + Int64(lead) + self.replicas[leader].clockOffset
-        self.replicas[leader].hearNotice(of: NodeName(machine.rawValue))
         self.apply(.noticed(InterruptionNotice(machine: machine, atMillis: takenAt)), to: leader)
     }
 
@@ -179,10 +173,6 @@ extension ChaosWorld {
         self.auditor.removedClaims.insert(token)
         let machines = self.cloud.instances.values.filter { $0.token == token }
         self.auditor.forgottenMachines.formUnion(machines.map(\.id))
-        // Only current leaders need this update: a later leader reads the claims from the API server.
-        for index in self.replicas.indices where self.replicas[index].loop.isLeader {
-            self.replicas[index].purchases.noteRemoved(token)
-        }
         self.store.removeClaim(token)
     }
 }

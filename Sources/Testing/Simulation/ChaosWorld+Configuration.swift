@@ -19,7 +19,8 @@ extension ChaosWorld {
         if self.hasStreams { configuration.planner.queue.ownerLabel = "app" }
         if self.hasTeams {
             configuration.planner.queue.ownerLabel = SimulatedWorkload.teamLabel
-            configuration.planner.queue.guarantees = Self.guarantees
+            let areKnown: Bool = self.hasBooted || self.options.brokenRule != .buysWithoutGuarantees
+            configuration.planner.queue.guarantees = areKnown ? Self.guarantees : [:]
         }
         if self.options.hasEverything { configuration.planner.queue.moves = .enabled }
         configuration.health.repairs = self.health.repairs

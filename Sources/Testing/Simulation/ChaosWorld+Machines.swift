@@ -37,7 +37,7 @@ extension ChaosWorld {
             self.count("slow boot")
             self.after(40_000...120_000, .boot(machine))
         } else {
-            self.after(2000...20_000, .boot(machine))
+            self.after(2000...(self.isRush ? 45_000 : 20_000), .boot(machine))
         }
         return true
     }
@@ -54,6 +54,10 @@ extension ChaosWorld {
             self.store.nodes[node.name] == nil
         else { return }
         self.note("\(machine) registers")
+        if self.options.brokenRule == .buysWithoutGuarantees, !self.hasBooted {
+            for index in self.replicas.indices { self.crash(index) }
+        }
+        self.hasBooted = true
         node.taints.append(.notReady)
         node.allocatable[.nvidiaGPU] = 0
         node.devicePools = []
@@ -102,6 +106,9 @@ extension ChaosWorld {
     /// Ends the machine; its node disappears a little later.
     mutating func endMachine(_ machine: MachineID) {
         self.note("\(machine) is gone")
+        if let finding = self.cloud.instances[machine].flatMap({ self.auditor.machineUse.finding(about: $0, self) }) {
+            self.auditor.report(finding)
+        }
         self.cloud.end(machine)
         self.forgetClaim(of: machine)
         self.after(300...3000, .nodeGone(NodeName(machine.rawValue)))

@@ -22,6 +22,7 @@ extension ChaosWorld {
                 self.queue.schedule(.deliver(replica, epoch: epoch, change), atMillis: time)
             }
             self.auditor.departures.note(change, atMillis: self.now)
+            self.auditor.machineUse.note(change, atMillis: self.now)
             self.watchForScheduler(change)
             self.showNeighbour(change)
             self.react(to: change)
@@ -91,7 +92,6 @@ extension ChaosWorld {
         }
         self.sendMemoryCalls(of: output, from: index)
         self.auditor.checkSight(output, of: self.replicas[index], atMillis: self.now)
-        self.replicas[index].forgetNotices()
         self.checkCrashedGangs(actions, of: index, atMillis: time)
         self.publishToExtender(of: index)
         if !actions.isEmpty {
@@ -106,6 +106,7 @@ extension ChaosWorld {
         for trial in output.evictionTrials { self.note("replica \(index) tries \(trial.id) \(trial.kind.brief)") }
         self.send(output.evictionTrials, from: index)
         if !poolActions.isEmpty {
+            self.auditor.machineUse.noteOrders(poolActions, of: self.replicas[index], atMillis: self.now)
             self.auditor.checkPurchases(poolActions, of: self.replicas[index], self)
             self.auditor.checkRequestPurchases(poolActions, of: self.replicas[index], self)
             for case .record(let claim) in poolActions.map(\.kind) where claim.version == 0 {
@@ -115,7 +116,9 @@ extension ChaosWorld {
                 poolActions, of: self.replicas[index], after: self.kubelets.refusals, atMillis: self.now)
             self.auditor.checkRefusals(
                 poolActions, from: "\(index).\(self.replicas[index].generation)", atMillis: time, self)
-            self.replicas[index].purchases.note(poolActions)
+            for case .record(let claim) in poolActions.map(\.kind) {
+                self.replicas[index].recordedTokens.insert(claim.token)
+            }
             self.sendPool(poolActions, from: index)
         }
         if self.replicas[index].isAlive {
@@ -235,7 +238,6 @@ extension ChaosWorld {
             return
         }
         self.note("replica \(index) stops leading")
-        self.replicas[index].purchases.stepDown()
         self.auditor.refusals.forget("\(index).\(generation)")
         self.apply(.leadershipLost, to: index)
     }

@@ -117,6 +117,8 @@ struct ChaosWorld {
     /// Whether gated pods are nominated before their release.
     var nominatesReleases = true
     var isHealing = false
+    /// Whether a bought machine has registered its node.
+    var hasBooted: Bool = false
     /// The replica that holds the lease.
     var leaseHolder: Int? { didSet { if self.leaseHolder != oldValue { self.leaderSinceMillis = self.now } } }
     /// When the lease holder last changed.
@@ -241,7 +243,7 @@ struct ChaosWorld {
         case .kueue(let step): self.perform(step)
         case .health(let step): self.perform(step)
         case .kubeletStep(let step): self.perform(step)
-        case .disturb: self.disturb()
+        case .disturb: if self.isRush { self.continueRush() } else { self.disturb() }
         case .elect: self.elect()
         case .restart(let replica): self.restart(replica)
         case .learnLeadershipLost(let replica, let generation): self.tellLeadershipLost(replica, generation)
@@ -258,6 +260,7 @@ struct ChaosWorld {
 
     mutating func count(_ fault: String) {
         self.faults[fault, default: 0] += 1
+        self.auditor.machineUse.note(fault: fault, atMillis: self.now)
         self.note("fault: \(fault)")
     }
 
@@ -288,7 +291,7 @@ struct ChaosWorld {
     }
 
     private mutating func build() {
-        let nodeCount = self.generator.int(in: 2...6)
+        let nodeCount = self.generator.int(in: self.isRush ? 0...2 : 2...6)
         self.deviceAllocator =
             self.options.deviceClaims ?? self.generator.once(in: 3)
             ? self.generator.pick(DeviceAllocator.allCases) : nil
@@ -298,12 +301,16 @@ struct ChaosWorld {
             self.hardware[node.name] = hardware
             self.store.put(node)
         }
-        let mustBuy = self.options.seller != nil || self.neighbour != nil || self.options.hasEverything
+        let mustBuy = self.options.seller != nil || self.neighbour != nil || self.options.hasEverything || self.isRush
         if mustBuy || self.generator.once(in: 2) { self.buildCloud() }
         // Only with the extender does Berth plan pods that an autoscaler sees too.
         self.hasExtender = self.neighbour != nil || self.generator.once(in: 3)
         self.nominatesReleases = !self.generator.once(in: 5)
-        for _ in 0..<self.generator.int(in: 1...4) { self.addWorkload() }
+        if self.isRush {
+            self.beginRush()
+        } else {
+            for _ in 0..<self.generator.int(in: 1...4) { self.addWorkload() }
+        }
         for index in 0..<self.generator.int(in: 1...2) {
             let whole = self.generator.once(in: 2)
             let seed = self.generator.next()

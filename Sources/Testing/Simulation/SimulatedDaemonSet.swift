@@ -53,15 +53,11 @@ struct SimulatedDaemonSet {
 
 /// Simulates the DaemonSet controller, and changes to DaemonSets.
 extension ChaosWorld {
-    /// The node with capacity and host ports reserved for those of its DaemonSet pods that are not in `pods`.
-    ///
-    /// - Parameter byTemplates: Whether to use the pod templates, without what webhooks add. Berth knows only the
-    ///   templates until it has seen the pods on such a node.
-    func completed(_ state: NodeState, beside pods: Set<PodKey> = [], byTemplates: Bool = false) -> NodeState {
+    /// The node with capacity and host ports reserved for its DaemonSet pods.
+    func completed(_ state: NodeState) -> NodeState {
         var node = state
         for set in self.daemonSets where set.template.constraints.selects(state) {
-            let pod = byTemplates ? set.template : set.pod(on: state.name)
-            guard !pods.contains(set.podKey(on: state.name)) else { continue }
+            let pod = set.pod(on: state.name)
             node.allocatable.subtract(pod.requests)
             node.allocatable[.pods] -= 1
             node.reservedPorts += pod.constraints.hostPorts

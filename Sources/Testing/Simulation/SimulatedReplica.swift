@@ -31,7 +31,8 @@ struct SimulatedReplica {
     /// The pods as returned by direct reads, which may be newer than the watch.
     private var readPods: [PodKey: ObservedPod] = [:]
 
-    var purchases = Purchases()
+    /// The launch claims that the process has tried to write.
+    var recordedTokens: Set<String> = []
     /// The first loss of each gang that the process has seen.
     var crashes: [PodGroupKey: SeenCrash] = [:]
     /// The process's launches through NodeClaims or ProvisioningRequests, by token.
@@ -40,8 +41,6 @@ struct SimulatedReplica {
     var requests = RequestView()
     /// The members that the loop has been told of although they do not exist.
     var lateMembers: Set<PodKey> = []
-    /// Nodes for which the process received an interruption notice while it was the leader.
-    private(set) var heardNotices: Set<NodeName> = []
 
     init(seed: UInt64, seesWhole: Bool) {
         self.seed = seed
@@ -58,7 +57,7 @@ struct SimulatedReplica {
         self.calls = [:]
         self.readPods = [:]
         self.extender = SimulatedExtender()
-        self.purchases = Purchases()
+        self.recordedTokens = []
         self.orders = [:]
         self.crashes = [:]
         self.requests = RequestView()
@@ -111,26 +110,6 @@ struct SimulatedReplica {
             return watched
         }
         return read
-    }
-
-    /// Nodes that the process must treat as lost, because of a notice or a taint.
-    var takenNodes: Set<NodeName> {
-        let tainted = self.view.nodes.values.filter { node in
-            node.taints.contains { $0.key == Taint.interruptionKey && $0.isHard }
-                || self.loop.isLeader && node.taints.contains(.disrupted) && !node.taints.contains(.scaleDown)
-        }
-        return self.heardNotices.filter { self.view.nodes[$0] != nil }.union(tainted.map(\.name))
-    }
-
-    /// Records an interruption notice if this process is the leader. Notices need no expiry, because the names of
-    /// bought nodes are never reused.
-    mutating func hearNotice(of node: NodeName) {
-        if self.loop.isLeader { self.heardNotices.insert(node) }
-    }
-
-    /// A process that stops leading forgets the notices.
-    mutating func forgetNotices() {
-        if !self.loop.isLeader { self.heardNotices = [] }
     }
 
     struct View {

@@ -5,6 +5,7 @@ import SchedulingModel
 extension Consolidation {
     /// Bought nodes that are kept although they are idle, with the reasons, sorted by name. A node is idle if it has
     /// been empty for `idleMillis`, or if its pods request no device and have not changed for `consolidateMillis`.
+    /// So is one whose only pods with devices are pinned to it and cannot start.
     func keptNodes(_ view: ClusterView) -> [KeptNode] {
         var idle: [NodeName: LaunchClaim] = [:]
         for launch in view.launches.all where launch.claim.machines(.expected).isEmpty {
@@ -16,10 +17,15 @@ extension Consolidation {
             }
         }
         guard !idle.isEmpty else { return [] }
+        let stuck: Set<PodKey> = view.pinned.stuck
         var pods: [NodeName: [ObservedPod]] = [:]
         for pod in view.pods.values where !pod.state.isDaemonOrStaticPod {
             guard let name = view.place(of: pod), idle[name] != nil else { continue }
-            if pod.state.deviceCount == 0 { pods[name, default: []].append(pod) } else { idle[name] = nil }
+            if pod.state.deviceCount == 0 || pod.state.node == nil && stuck.contains(pod.state.key) {
+                pods[name, default: []].append(pod)
+            } else {
+                idle[name] = nil
+            }
         }
         guard !idle.isEmpty else { return [] }
         let pools = Dictionary(view.poolsWithoutLeaving.map { ($0.name, $0) }) { first, _ in first }
@@ -53,6 +59,8 @@ extension Consolidation {
     private func reasonsToKeep(
         _ pods: [ObservedPod], on node: NodeState, _ ledger: EvictionLedger, _ view: ClusterView
     ) -> [KeptNode.Reason] {
+        let stuck: [PodKey] = pods.filter { $0.state.deviceCount > 0 }.map(\.state.key)
+        guard stuck.isEmpty else { return stuck.sorted().map { .init(.pinnedPod, pod: $0) } }
         guard let since = self.state.occupancy[node.name]?.sinceMillis,
             view.now >= since + view.consolidateMillis(of: node.name)
         else { return [] }

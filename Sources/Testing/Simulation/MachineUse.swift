@@ -1,0 +1,72 @@
+import ControlLoop
+import SchedulingModel
+
+/// Judges purchases by their outcome, without the planner: a machine that no pod has ever used needs a cause.
+struct MachineUse {
+    private struct Order {
+        /// When the cluster was as the buyer saw it.
+        let millis: Int64
+        let knownPods: Set<PodKey>
+        /// The pods for which the buyer has announced such machines.
+        let pods: [PodKey]
+        let isReplacementOrSpare: Bool
+    }
+
+    private var orders: [String: Order] = [:]
+    private var usedNodes: Set<NodeName> = []
+    private var startedPods: Set<PodKey> = []
+    private var lastPodEndMillis: Int64 = .min
+    private var lastFaultMillis: Int64 = .min
+
+    /// How far a watch may lag.
+    private static let lagMillis: Int64 = 5000
+    /// How long a fault may go on changing the nodes, for example until a slow machine joins after all.
+    private static let faultMillis: Int64 = 120_000
+    /// The beginnings of the faults that excuse nothing, because they change no node and no machine.
+    private static let harmlessFaults: [String] = [
+        "call ", "pool call ", "crash", "leadership lost", "watch broken", "slow work", "status written",
+    ]
+
+    mutating func noteOrders(_ actions: [PoolAction], of replica: SimulatedReplica, atMillis now: Int64) {
+        guard let published = replica.loop.published else { return }
+        for claim in replica.newClaims(in: actions) {
+            let purchases: [Purchase] = published.purchases?.purchases.filter { $0.offering == claim.offering } ?? []
+            self.orders[claim.token] = Order(
+                millis: min(now, published.atMillis - replica.clockOffset),
+                knownPods: Set(published.snapshot.pods.map(\.key)),
+                pods: purchases.filter { $0.group == claim.group }.flatMap(\.pods),
+                isReplacementOrSpare: claim.replaces != nil || purchases.contains(where: \.isForSpares))
+        }
+    }
+
+    mutating func note(_ change: SimulatedStore.Change, atMillis now: Int64) {
+        if case .podGone = change { self.lastPodEndMillis = now }
+        guard case .pod(let pod) = change, !pod.state.isDaemonOrStaticPod else { return }
+        if pod.state.isTerminating { self.lastPodEndMillis = now }
+        guard let node = pod.state.node else { return }
+        self.usedNodes.insert(node)
+        self.startedPods.insert(pod.state.key)
+    }
+
+    mutating func note(fault: String, atMillis now: Int64) {
+        if !Self.harmlessFaults.contains(where: fault.starts(with:)) { self.lastFaultMillis = now }
+    }
+
+    /// Call it when the machine ends.
+    func finding(about machine: SimulatedCloud.Instance, _ world: ChaosWorld) -> String? {
+        guard let order = self.orders[machine.token], !self.usedNodes.contains(NodeName(machine.id.rawValue)),
+            !order.isReplacementOrSpare
+        else { return nil }
+        let keepsNodes: Bool = world.cloud.pools.contains { $0.name == machine.pool && $0.minNodes + $0.warmNodes > 0 }
+        let hadFault: Bool =
+            self.lastFaultMillis >= order.millis - Self.faultMillis || world.nodesFallShort || world.hasDaemonSets
+        let hasWorkEnded: Bool = self.lastPodEndMillis >= order.millis - Self.lagMillis
+        // The machines of later work may have had room left, or that work may have used up the team's guarantee.
+        let hasLaterWork: Bool = world.store.pods.values.contains {
+            $0.state.usesDevices && !order.knownPods.contains($0.key)
+        }
+        guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasWorkEnded, !hasLaterWork else { return nil }
+        let fate: String = order.pods.allSatisfy(self.startedPods.contains) ? "had other nodes" : "did not start"
+        return "no pod has used \(machine.id) of \(machine.token): \(order.pods) \(fate), at \(world.now)"
+    }
+}
