@@ -21,6 +21,7 @@ final class DemandUnit {
     var isBegun: Bool { self.order.isBegun }
     /// Whether a pod has a nominated node.
     var isNominated: Bool { self.order.isNominated }
+    var hasBoughtNode: Bool { self.order.hasBoughtNode }
     private let order: Order
     private let keys: WorkloadKeys
     /// Nil until `key` is first called.
@@ -35,6 +36,7 @@ final class DemandUnit {
         var isBegun = false
         var replacesReplica = false
         var isNominated = false
+        var hasBoughtNode: Bool = false
         var unitThousandths = 0
         var podThousandths = 0
         var deviceMemoryMiB: Int64 = 0
@@ -49,10 +51,8 @@ final class DemandUnit {
 
         mutating func add(_ pod: Int, _ size: PodSize, in pods: [PodState], atSeconds now: Int64) {
             self.priority = max(self.priority, Int(pods[pod].priority))
-            // A trial with the nodes that are on their way knows no time. A pod that gave up its nomination for such a
-            // node keeps its place in the order there, or it would lose the node and reserve again.
-            let keepsPlace = now == 0 && pods[pod].queueStanding == .awaitsNewNode
-            self.isNominated = self.isNominated || pods[pod].nominatedNode != nil || keepsPlace
+            self.isNominated = self.isNominated || pods[pod].nominatedNode != nil
+            self.hasBoughtNode = self.hasBoughtNode || pods[pod].boughtNode != nil
             self.unitThousandths += size.thousandths
             self.podThousandths = max(self.podThousandths, size.thousandths)
             self.deviceMemoryMiB = max(self.deviceMemoryMiB, size.deviceMemoryMiB)

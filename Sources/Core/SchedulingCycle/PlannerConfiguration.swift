@@ -32,6 +32,8 @@ public struct PlannerConfiguration: Hashable, Sendable {
     /// trial placement; a gang counts as twenty. One search gets at most an eighth. See `Plan.summary.searchLimitReached`.
     public var preemptionStepLimit = 40_000
     package var detail: PlanDetail = .reasons
+    /// Nil for a real plan.
+    var trial: TrialTerms?
     /// Whether `StateChecks` recount the solver's state after each placement, which takes quadratic time.
     var recountsEachStep = true
     /// Whether a plan computes fill plans and repacks nodes for its own pending pods. If not, it places them one by one.

@@ -97,7 +97,11 @@ struct PlanningCycle {
         self.reservations.reserve(ahead: priority, in: &self.state)
         self.extraMembers.removeAll()
         self.reserveForStandIns(downTo: priority)
-        let units = self.servingGuarantees(self.replacingStandIns(by: self.followingMoves(units)))
+        var units: ArraySlice<DemandUnit> = units
+        let withheld: [DemandUnit] = self.takeWithheld(from: &units)
+        units = self.servingGuarantees(self.replacingStandIns(by: self.takingBoughtNodes(self.followingMoves(units))))
+        for unit in withheld { self.keepRealReservation(of: unit) { $0 != .priority } }
+        defer { for unit in withheld { self.keepRealReservation(of: unit) { $0 == .priority } } }
         if self.rules.reserves || self.rules.policy.order != .size { return self.placedInOrder(units) }
         let waiting = self.preempting(self.borrowing(self.packed(units)))
         self.explainReservedCapacity(to: waiting)

@@ -33,6 +33,7 @@ extension PodState {
         var cardThousandths: Int32?
         var image: ImageID?
         var boxedStandIn: SharedStorage<StandIn>?
+        var boxedBoughtNode: SharedStorage<NodeName>?
         var succession = Succession.placedByBerth
         var boxedRollout: RolloutBox?
         var isTerminationOverdue: Bool = false

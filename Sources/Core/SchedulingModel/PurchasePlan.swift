@@ -14,6 +14,8 @@ public struct PurchasePlan: Hashable, Sendable {
     public var lowerBoundPerHourMicroUSD: Int64
     /// The spot offerings whose rates of interruptions Berth has learned.
     package var knownMarkets: [NodeOffering] = []
+    /// The unserved pods that a guarantee would keep off new nodes, with that reason.
+    package var aboveGuarantee: [PendingPod] = []
 
     public init(purchases: [Purchase] = [], unserved: [UnservedPod] = [], lowerBoundPerHourMicroUSD: Int64 = 0) {
         self.purchases = purchases
@@ -64,6 +66,10 @@ public struct Purchase: Hashable, Sendable {
     package var labels: [String: String] = [:]
     /// `pods`, by the node on which the planner has placed them.
     package var podsByNode: [[PodKey]] = []
+    /// The other waiting members of `group`, by the existing node on which the planner has placed them.
+    package var membersByFreeNode: [NodeName: [PodKey]] = [:]
+    /// Whether any number of the machines helps the gang, because the rest can be bought beside them.
+    package var isUsefulInPart: Bool = false
 
     public init(
         pool: String, offering: OfferingKey, nodeCount: Int, pricePerHourMicroUSD: Int64,

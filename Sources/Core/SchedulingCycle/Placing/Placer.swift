@@ -360,7 +360,9 @@ package struct Placer: Sendable {
         }
         for workload in self.active.subtracting(patient) {
             let pods = self.admitted[workload]
-            let isWaitedFor = pods.contains { round.nodes[$0.key] != nil || $0.nominatedNode != nil }
+            let isWaitedFor = pods.contains {
+                round.nodes[$0.key] != nil || $0.nominatedNode != nil || $0.boughtNode != nil
+            }
             guard !isWaitedFor, case let pending = pods.filter({ $0.schedulingPhase == .pending }), !pending.isEmpty
             else { continue }
             let hasStandIns = round.plan.reservations.contains { $0.workload == workload }

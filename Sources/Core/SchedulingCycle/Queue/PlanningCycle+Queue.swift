@@ -16,7 +16,7 @@ extension PlanningCycle {
     ///
     /// Call it after the reserved pods have been withdrawn, and after `plan.pending` is filled in.
     mutating func addQueue(to plan: inout Plan) {
-        guard self.rules.now > 0, !plan.pending.isEmpty else { return }
+        guard self.rules.now > 0, self.configuration.trial == nil, !plan.pending.isEmpty else { return }
         let units: [DemandUnit] = self.demand.filter { unit in
             (unit.singlePod == nil || unit.ticket.thousandths != 0)
                 && unit.pods.contains { self.state.node(of: $0) == nil }

@@ -49,6 +49,11 @@ extension PlanningCycle {
     /// Books the unit's reservation of the last round again, without a search.
     private mutating func keepReservation(of unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
         guard self.restsOnReservation(unit), let kept = self.keptReservation(of: unit) else { return false }
+        return self.bookAgain(kept, for: unit, becauseOf: cause)
+    }
+
+    /// Books a reservation that another plan has made, if it still holds.
+    mutating func bookAgain(_ kept: Reservation, for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
         let pods: [Int] = self.snapshot.podIndexes(of: kept.places.map(\.pod)).compactMap(\.self)
         let nodes: [Int] = self.snapshot.nodeIndexes(of: kept.places.map(\.node)).compactMap(\.self)
         let places: [(pod: Int, node: Int)] = zip(pods, nodes).map { ($0, $1) }
@@ -116,6 +121,7 @@ extension PlanningCycle {
 
     /// - Returns: Whether the unit, which does not fit now, got a reservation.
     private mutating func reserveNodes(for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
+        guard self.configuration.trial == nil else { return self.keepRealReservation(of: unit) }
         guard !self.isForeign(unit), !self.mustWaitToReserve(unit), !self.isAlreadySatisfied(unit) else { return false }
         if let found = self.search(for: unit) { return self.hold(found, for: unit, becauseOf: cause) }
         return cause != .priority && self.reserveAfterSpares(for: unit, becauseOf: cause)

@@ -15,13 +15,19 @@ extension PlanningCycle {
     /// - Returns: The units that have got no capacity.
     mutating func replacingStandIns(by units: ArraySlice<DemandUnit>) -> ArraySlice<DemandUnit> {
         let workloads = Set(self.holds.all.compactMap(\.standIn?.workload))
-        guard !workloads.isEmpty else { return units }
+        guard !workloads.isEmpty || units.contains(where: \.hasBoughtNode) else { return units }
         return units.filter { unit in
-            let workload = self.workload(of: unit.pods[0])
-            guard workloads.contains(workload) else { return true }
-            let own = self.holds.all.filter { $0.standIn?.workload == workload }
-            return !self.lifting(own) { $0.serve(unit, on: Set(own.flatMap(\.nodes))) }
+            // A gang that needs other nodes besides its bought ones goes first too.
+            let bought: [Int] = unit.hasBoughtNode && unit.singlePod == nil ? self.boughtNodes(of: [unit]).members : []
+            guard !bought.isEmpty || workloads.contains(self.workload(of: unit.pods[0])) else { return true }
+            let own = self.standInHolds(of: unit)
+            return !self.lifting(own) { $0.serve(unit, on: Set(own.flatMap(\.nodes) + bought)) }
         }[...]
+    }
+
+    func standInHolds(of unit: DemandUnit) -> [NodeHolds.Hold] {
+        let workload: StandIn.Workload = self.workload(of: unit.pods[0])
+        return self.holds.all.filter { $0.standIn?.workload == workload }
     }
 
     /// Reserves nodes for a unit that needs the capacity of spares, which is free when their gangs have ended.
@@ -62,12 +68,18 @@ extension PlanningCycle {
     }
 
     /// Calls `body` while the capacity of these stand-ins is free, and then reserves what is left of it again.
-    private mutating func lifting(_ holds: [NodeHolds.Hold], _ body: (inout PlanningCycle) -> Bool) -> Bool {
+    /// A gang that starts gives up the new nodes that it does not use.
+    mutating func lifting(_ holds: [NodeHolds.Hold], _ body: (inout PlanningCycle) -> Bool) -> Bool {
         let standIns = Set(holds.map(\.standIn))
         self.holds.all.removeAll { standIns.contains($0.standIn) }
         self.reservations.cancel(holds.flatMap(\.pods), in: &self.state)
-        defer { for hold in holds { self.reserve(forStandIns: hold.unit) } }
-        return body(&self)
+        let placedCount: Int = self.placedPods.count
+        let isServed: Bool = body(&self)
+        let hasStarted: Bool = self.placedPods.count > placedCount
+        for hold in holds where !(hasStarted && hold.cause == .newNodes && hold.standIn?.workload.gang != nil) {
+            self.reserve(forStandIns: hold.unit)
+        }
+        return isServed
     }
 
     /// - Returns: Whether the unit has got nodes, victims or a reservation.
@@ -131,7 +143,7 @@ extension PlanningCycle {
         if !found.places.isEmpty { _ = self.hold(found, for: unit, becauseOf: standIn.cause) }
     }
 
-    private func workload(of pod: Int) -> StandIn.Workload {
+    func workload(of pod: Int) -> StandIn.Workload {
         let top = self.state.groups.topGroupByPod[pod]
         return top < 0 ? .controller(self.snapshot.pods[pod].controller) : .gang(self.state.groups.groups[top].key)
     }

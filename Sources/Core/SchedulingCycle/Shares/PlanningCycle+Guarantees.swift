@@ -66,7 +66,7 @@ extension PlanningCycle {
         }[...]
     }
 
-    private mutating func isGuaranteed(_ unit: DemandUnit, _ shares: OwnerShares) -> Bool {
+    mutating func isGuaranteed(_ unit: DemandUnit, _ shares: OwnerShares) -> Bool {
         let (size, owner) = (self.leastThousandths(of: unit), unit.ticket.owner)
         if shares.guarantees(size, to: owner) { return true }
         guard unit.ticket.goesBeforeJobs, shares.guarantees(size, to: owner, beforeJobs: true) else { return false }
@@ -125,7 +125,7 @@ extension PlanningCycle {
     }
 
     /// The shares once this plan's victims are gone, and the pods that wait only for that have started.
-    private mutating func sharesAfterPreemption() -> OwnerShares {
+    mutating func sharesAfterPreemption() -> OwnerShares {
         var shares = self.currentShares()
         let holds = self.holds.all.filter(\.cause.isBeingCleared)
         for pod in holds.flatMap(\.pods) { shares.count(placed: self.snapshot.pods[pod], sign: 1) }

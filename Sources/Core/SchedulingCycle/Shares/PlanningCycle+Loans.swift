@@ -55,7 +55,7 @@ extension PlanningCycle {
             // A workload that can get no room must not keep the others waiting.
             let mayMakeRoom: Bool = self.rules.goesFirst(unit.ticket) || self.mayPreemptNow(unit)
             guard
-                unit.isNominated || mayMakeRoom && members.contains(where: suitsSomeNode)
+                unit.isNominated || unit.hasBoughtNode || mayMakeRoom && members.contains(where: suitsSomeNode)
                     || refusals.attempt(unit, in: &self.state, { PreemptionSearch.fits(unit.subject, on: &$0) })
             else { return false }
             shares.add(size, to: owner, isFirm: true)

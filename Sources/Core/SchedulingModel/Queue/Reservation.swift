@@ -12,7 +12,7 @@ package struct Reservation: Hashable, Sendable {
         case leaderFirst = "LeaderFirst"
         /// Berth has promised the capacity to Kueue.
         case admitted = "Admitted"
-        /// The nodes were bought for the gang, and its other nodes have yet to join.
+        /// A purchase has planned the workload on these nodes, and its other nodes or its pods have yet to come.
         case newNodes = "NewNodes"
         /// Other pods are being moved for the gang.
         case moves = "Moves"

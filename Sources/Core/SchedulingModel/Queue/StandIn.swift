@@ -13,6 +13,11 @@ package struct StandIn: Hashable, Sendable {
 
         package var gang: PodGroupKey? { if case .gang(let gang) = self { gang } else { nil } }
 
+        /// The pod's gang, or else its controller.
+        package init(of pod: PodState, in gang: PodGroupKey?) {
+            self = gang.map(Self.gang) ?? .controller(pod.controller)
+        }
+
         package var namespace: String {
             switch self {
             case .gang(let gang): gang.namespace
@@ -35,7 +40,7 @@ package struct StandIn: Hashable, Sendable {
 
     /// For the pod's gang, or else its controller.
     package init(for pod: PodState, in gang: PodGroupKey?, because cause: Reservation.Cause) {
-        self.init(for: gang.map(Workload.gang) ?? .controller(pod.controller), because: cause)
+        self.init(for: Workload(of: pod, in: gang), because: cause)
     }
 
     package init(for workload: Workload, because cause: Reservation.Cause) {
@@ -49,6 +54,14 @@ extension PodState {
     package var standIn: StandIn? {
         get { self.storage.fields.boxedStandIn?.fields }
         set { self.ownStorage().fields.boxedStandIn = newValue.map(SharedStorage.init) }
+    }
+
+    /// The node that a purchase has planned for this waiting pod. There it goes before the others of its priority.
+    ///
+    /// Unlike a nomination, it gives no right to other nodes, and is not written to the pod.
+    package var boughtNode: NodeName? {
+        get { self.storage.fields.boxedBoughtNode?.fields }
+        set { self.ownStorage().fields.boxedBoughtNode = newValue.map(SharedStorage.init) }
     }
 
     /// A nominated stand-in with this pod's requests, priority and owner.

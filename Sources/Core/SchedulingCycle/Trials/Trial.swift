@@ -1,0 +1,143 @@
+package import SchedulingModel
+
+/// Asks what would start in a changed cluster, by the rules of a real plan: its time, guarantees, order and holds.
+///
+/// A trial evicts nothing. It respects the real plan's reservations until their workloads start, and makes no others.
+///
+/// Protocol of use: 1. make it from the real plan; 2. change its nodes and pods; 3. ask for `starts` or `plan`.
+/// A copy is a separate trial.
+package struct Trial: Sendable {
+    package var nodes: [NodeState]
+    package var pods: [PodState]
+    /// Waiting pods that do not start in this trial. They keep what they have reserved.
+    package var withheld: Set<PodKey> = []
+    private let groups: [PodGroup]
+    private let topology: Topology
+    private let budgets: [DisruptionBudget]
+    private var configuration: PlannerConfiguration
+    let nowSeconds: Int64
+    private var reservations: [Reservation] = []
+    private var turns: [PodKey: Int] = [:]
+
+    /// A trial of a cluster for which no plan has decided anything.
+    ///
+    /// - Parameter now: Seconds since 1970; 0 if unknown.
+    package init(_ snapshot: ClusterSnapshot, _ configuration: PlannerConfiguration, atSeconds now: Int64) {
+        (self.nodes, self.pods, self.groups) = (snapshot.nodes, snapshot.pods, snapshot.groups)
+        (self.topology, self.budgets, self.nowSeconds) = (snapshot.topology, snapshot.budgets, now)
+        self.configuration = configuration.forTrials
+    }
+
+    /// The cluster once the plan is carried out. Preemptors run on their reserved nodes, beside their victims.
+    ///
+    /// - Parameter slowNodes: Nodes that may not become free in time, so that their preemptors still wait.
+    package init(
+        after plan: Plan, of snapshot: ClusterSnapshot, _ configuration: PlannerConfiguration, atSeconds now: Int64,
+        slowNodes: Set<NodeName> = []
+    ) {
+        self.init(snapshot, configuration, atSeconds: now)
+        self.reservations = plan.reservations.filter { $0.standIn == nil && !$0.cause.isBeingCleared }
+        for (turn, entry) in plan.queue.enumerated() {
+            for pod in entry.pods { self.turns[pod] = turn + 1 }
+        }
+        for place in plan.clearedPlaces where !slowNodes.contains(place.node) {
+            if let pod = snapshot.podIndex(of: place.pod) { self.pods[pod].schedulingPhase = .bound(place.node) }
+        }
+        self.start(plan.assignments)
+    }
+
+    // MARK: Changes
+
+    /// Binds these pods, which ends the holds of their gangs on new nodes. No pod changes its position.
+    package mutating func start(_ assignments: [Assignment]) {
+        guard !assignments.isEmpty else { return }
+        let places: [PodKey: Assignment] = Dictionary(assignments.map { ($0.pod, $0) }) { $1 }
+        var (groups, standIns): (Set<PodGroupKey>, [Int]) = ([], [])
+        for index in self.pods.indices where self.pods[index].node == nil {
+            if self.pods[index].standIn?.cause == .newNodes { standIns.append(index) }
+            guard let place = places[self.pods[index].key] else { continue }
+            (self.pods[index].schedulingPhase, self.pods[index].boughtNode) = (.bound(place.node), nil)
+            self.pods[index].holdDevices(of: place)
+            if let rank = place.rank { self.pods[index].rank = rank }
+            if let group = self.pods[index].group { groups.insert(group) }
+        }
+        guard !standIns.isEmpty else { return }
+        let gangs: Set<PodGroupKey?> = Set(groups.map(GroupHierarchy(self.groups).gang(of:)))
+        for index in standIns where gangs.contains(self.pods[index].standIn?.workload.gang) {
+            self.pods[index].nominatedNode = nil
+        }
+    }
+
+    /// Makes these running pods the only ones that want a node.
+    package mutating func move(_ keys: Set<PodKey>) {
+        for index in self.pods.indices {
+            if keys.contains(self.pods[index].key) {
+                self.pods[index].schedulingPhase = .pending
+                self.pods[index].dropDevices()
+            } else if self.pods[index].node == nil, self.pods[index].standIn == nil {
+                self.withheld.insert(self.pods[index].key)
+            }
+        }
+    }
+
+    /// Removes the nodes, and the pods that are bound to them.
+    package mutating func remove(_ names: Set<NodeName>) {
+        self.nodes.removeAll { names.contains($0.name) }
+        self.pods.removeAll { $0.node.map(names.contains) ?? false }
+    }
+
+    /// Ends the holds that keep these nodes for a move, and the queue's reservations there, which yield to that move.
+    package mutating func openForMove(_ names: Set<NodeName>) {
+        self.pods.removeAll { $0.standIn?.cause == .moved && $0.nominatedNode.map(names.contains) == true }
+        self.reservations.removeAll { !names.isDisjoint(with: $0.nodes) }
+    }
+
+    // MARK: Answers
+
+    /// - Complexity: Sorts the nodes and pods.
+    package var snapshot: ClusterSnapshot { self.snapshot(with: self.pods) }
+
+    package var hasGuarantees: Bool { !self.configuration.queue.guarantees.isEmpty }
+
+    /// The position of the pod's workload in the real plan's queue, from 1. It is 0 for a pod that does not queue there.
+    package func turn(of pod: PodKey) -> Int { self.turns[pod] ?? 0 }
+
+    /// The pods that would start.
+    ///
+    /// - Throws: `RefusedPlan` if the verifier rejects the result, which is a bug in Berth.
+    package func starts() throws(RefusedPlan) -> [Assignment] { try self.plan(detail: .pending).assignments }
+
+    /// Like `starts`, and also says why the other pods would wait.
+    package func plan() throws(RefusedPlan) -> Plan { try self.plan(detail: .reasons) }
+
+    private func plan(detail: PlanDetail) throws(RefusedPlan) -> Plan {
+        let holders: Set<PodKey> = Set(self.reservations.flatMap(\.places).map(\.pod))
+        let absent: Set<PodKey> = self.withheld.subtracting(holders)
+        let pods: [PodState] =
+            absent.isEmpty ? self.pods : self.pods.filter { $0.node != nil || !absent.contains($0.key) }
+        return try Planner(configuration: self.configuration(detail, withholding: self.withheld))
+            .plan(self.snapshot(with: pods), atSeconds: self.nowSeconds)
+    }
+
+    func configuration(_ detail: PlanDetail, withholding withheld: Set<PodKey>) -> PlannerConfiguration {
+        var configuration: PlannerConfiguration = self.configuration
+        configuration.detail = detail
+        configuration.trial = TrialTerms(self.reservations, withheld: withheld)
+        return configuration
+    }
+
+    private func snapshot(with pods: [PodState]) -> ClusterSnapshot {
+        ClusterSnapshot(
+            nodes: self.nodes, pods: pods, groups: self.groups, topology: self.topology, budgets: self.budgets)
+    }
+}
+
+extension PlannerConfiguration {
+    /// These settings without preemption, and without the searches that only a report needs.
+    package var forTrials: PlannerConfiguration {
+        var configuration: PlannerConfiguration = self
+        (configuration.preempts, configuration.searchesFixes, configuration.provesBound) = (false, false, false)
+        configuration.refillLimit = 0
+        return configuration
+    }
+}
