@@ -93,7 +93,7 @@ struct AvailableOfferings {
         for (offering, count) in used { self.add(count, of: offering) }
     }
 
-    private mutating func add(_ count: Int, of offering: Int) {
+    mutating func add(_ count: Int, of offering: Int) {
         self.grown.add(count, of: self.offerings[offering], toPoolAt: self.poolByOffering[offering])
         self.taken[offering, default: 0] += count
     }
@@ -240,6 +240,8 @@ struct Launch {
     var pool: String
     var sharedLevel: Int?
     var sharesNVLink: Bool
+    /// See `Purchase.isUsefulInPart`.
+    var isUsefulInPart: Bool = false
 }
 
 extension [FullPool] {

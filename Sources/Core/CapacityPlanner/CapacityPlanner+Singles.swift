@@ -86,10 +86,14 @@ extension CapacityPlanner {
                     markets.divide(choice.launches, for: waiting, in: trial.original, open, self.interruptions),
                     for: nil)
                 var guided = trial
-                try trial.replan(self.configuration)
+                try trial.replan()
                 if trial.placedCount(of: waiting) < choice.nodes.reduce(0, { $0 + $1.pods.count }) {
-                    try guided.replan(self.configuration, following: choice.nodes, after: nodeCount)
-                    if guided.placedCount(of: waiting) > trial.placedCount(of: waiting) { trial = guided }
+                    try guided.replan(following: choice.nodes, after: nodeCount)
+                    // Better packing must not cost a pod its turn in the queue.
+                    let keepsTurns: Bool = waiting.allSatisfy {
+                        !guided.isPending($0) || trial.isPending($0) || trial.turn(of: $0) == 0
+                    }
+                    if keepsTurns, guided.placedCount(of: waiting) > trial.placedCount(of: waiting) { trial = guided }
                 }
                 trial.dropUnusedNodes()
                 if trial.boughtNodeCount == nodeCount { break }
@@ -141,10 +145,10 @@ extension CapacityPlanner {
         let others = Set(pods).subtracting(domains.podsByLot.values.joined())
         trial.add(available.launches(counts), for: nil)
         trial.withheld.formUnion(others)
-        try trial.replan(self.configuration)
+        try trial.replan()
         trial.dropUnusedNodes()
         trial.withheld.subtract(others)
-        if !others.isEmpty { try trial.replan(self.configuration) }
+        if !others.isEmpty { try trial.replan() }
         available.take(used: trial.usedNodes)
     }
 
@@ -168,7 +172,7 @@ extension CapacityPlanner {
                     trialsLeft -= 1
                     var attempt = trial
                     attempt.add([available.launch(of: offering, count: 1)], for: nil)
-                    try attempt.replan(self.configuration)
+                    try attempt.replan()
                     guard attempt.placedCount(of: shape.pods) > waiting else { continue }
                     attempt.dropUnusedNodes()
                     available.take(used: attempt.usedNodes)

@@ -1,7 +1,7 @@
 public import SchedulingCycle
 public import SchedulingModel
 
-/// Decides which nodes to buy for pending pods: one launch for each gang as a whole, and the cheapest set of nodes that
+/// Decides which nodes to buy for pending pods: what each gang lacks, in one zone, and the cheapest set of nodes that
 /// holds the single pods.
 ///
 /// Nodes that could be bought are added to the snapshot like real ones. The usual planner places pods on them, and the
@@ -34,7 +34,7 @@ public struct CapacityPlanner: Sendable {
     ///
     /// Gangs come first, by priority, then by key. Offerings are chosen in this order: those that meet the deadline
     /// terms; for gangs, those in zones where members already run; those of pools with higher priority; the cheapest.
-    /// Ties go to the order of the pools. If a limit on spending holds work back, all work of one priority comes before
+    /// Ties go to the order of the pools. If a limit holds work back, all work of one priority comes before
     /// any of a lower one, and the successors of lost replicas come first within theirs.
     ///
     /// - Parameters:
@@ -46,52 +46,56 @@ public struct CapacityPlanner: Sendable {
         _ snapshot: ClusterSnapshot, leaving plan: Plan, pools: [NodePool], blocked: Set<OfferingKey> = [],
         atSeconds now: Int64? = nil
     ) throws(RefusedPlan) -> PurchasePlan {
-        let demand = CapacityDemand(snapshot: snapshot, pending: plan.pending, pools: pools) {
+        try self.plan(
+            Trial(snapshot, self.configuration, atSeconds: now ?? 0), leaving: plan, pools: pools, blocked: blocked,
+            atSeconds: now)
+    }
+
+    /// Like the `plan` for a snapshot, but by the trial's guarantees, order and holds.
+    package func plan(
+        _ trial: Trial, leaving plan: Plan, pools: [NodePool], blocked: Set<OfferingKey> = [], atSeconds now: Int64?
+    ) throws(RefusedPlan) -> PurchasePlan {
+        let empty: PurchaseTrial = PurchaseTrial(trial, plan: plan)
+        let snapshot: ClusterSnapshot = empty.original
+        let demand = CapacityDemand(
+            snapshot: snapshot, pending: plan.pending.filter { !trial.withheld.contains($0.pod) }, pools: pools
+        ) {
             DeadlineTerms(of: $0, in: snapshot, interruptions: self.interruptions, atSeconds: now)
         }
         let labeled = pools.labeled(
             for: (demand.gangs.map(\.pods) + demand.singles.map { [$0] }).map { $0.map { snapshot.pods[$0] } })
         let start = AvailableOfferings(pools: labeled, blocked: blocked, atSeconds: now)
-        let whole = Wave(gangs: demand.gangs, singles: demand.singles)
-        let purchases = try self.plan([whole], of: demand, snapshot, plan, start, atSeconds: now)
-        guard purchases.unserved.contains(where: { $0.reason == .spendLimitReached }) else { return purchases }
-        let gangs = Dictionary(grouping: demand.gangs, by: \.priority)
-        let singles = Dictionary(grouping: demand.singles) { snapshot.pods[$0].priority }
-        let waves = Set(gangs.keys).union(singles.keys).sorted(by: >).flatMap { priority in
-            let isLost = Dictionary(grouping: singles[priority] ?? []) { snapshot.pods[$0].replica?.loss != nil }
-            return [
-                Wave(gangs: [], singles: isLost[true] ?? []),
-                Wave(gangs: gangs[priority] ?? [], singles: isLost[false] ?? []),
-            ]
-        }.filter { !$0.pods.isEmpty }
-        return waves.count == 1 ? purchases : try self.plan(waves, of: demand, snapshot, plan, start, atSeconds: now)
-    }
-
-    /// Work that is bought for together, before any of a later wave.
-    private struct Wave {
-        var gangs: [CapacityDemand.Gang]
-        var singles: [Int]
-
-        var pods: [Int] { self.gangs.flatMap(\.pods) + self.singles }
+        let whole = PurchaseWave(gangs: demand.gangs, singles: demand.singles)
+        var purchases = try self.plan([whole], of: demand, empty, plan, start, atSeconds: now)
+        let isScarce: Bool =
+            !purchases.aboveGuarantee.isEmpty
+            || purchases.unserved.contains {
+                $0.reason == .spendLimitReached || !$0.fullPools.isEmpty && !purchases.purchases.isEmpty
+            }
+        if isScarce {
+            purchases = try self.plan(whole.inTurns(snapshot), of: demand, empty, plan, start, atSeconds: now)
+        }
+        guard case let refused = purchases.aboveGuarantee, !refused.isEmpty else { return purchases }
+        // The machines were chosen for the refused pods too, so smaller ones may do.
+        var fewer: Trial = trial
+        fewer.withheld.formUnion(refused.map(\.pod))
+        purchases = try self.plan(fewer, leaving: plan, pools: pools, blocked: blocked, atSeconds: now)
+        purchases.aboveGuarantee += refused
+        purchases.unserved += refused.map { UnservedPod(pod: $0.pod, reason: .notForLackOfNodes) }
+        purchases.unserved.sort { $0.pod < $1.pod }
+        return purchases
     }
 
     private func plan(
-        _ waves: [Wave], of demand: CapacityDemand, _ snapshot: ClusterSnapshot, _ plan: Plan,
+        _ waves: [PurchaseWave], of demand: CapacityDemand, _ empty: PurchaseTrial, _ plan: Plan,
         _ start: AvailableOfferings, atSeconds now: Int64?
     ) throws(RefusedPlan) -> PurchasePlan {
+        let snapshot: ClusterSnapshot = empty.original
         let scopes = PurchaseScopes(snapshot, start, self)
-        var (available, refusals, bound) = (start, UnservedReasons(), 0.0)
-        var trial = PurchaseTrial(snapshot: snapshot, plan: plan)
+        var (available, trial, refusals, bound) = (start, empty, UnservedReasons(), 0.0)
         trial.withheld = Set(waves.flatMap(\.pods))
         for wave in waves {
-            var parts: [PurchaseScope: Wave] = [:]
-            for gang in wave.gangs {
-                parts[scopes.scope(of: gang.pods), default: Wave(gangs: [], singles: [])].gangs.append(gang)
-            }
-            for pod in wave.singles {
-                parts[scopes.scope(of: [pod]), default: Wave(gangs: [], singles: [])].singles.append(pod)
-            }
-            for (scope, part) in parts.sorted(by: { $0.key < $1.key }) {
+            for (scope, part) in wave.parts(scopes, trial) {
                 if scope != .all {
                     for shape in DemandShape.shapes(of: part.pods, in: snapshot) {
                         if let reason = scopes.refusal(of: shape.pod, scope) { refusals.note(shape.pods, reason) }
@@ -110,57 +114,27 @@ public struct CapacityPlanner: Sendable {
         if !demand.gangs.isEmpty {
             bound = max(bound, self.lowerBound(demand, plan, start, trial))
         }
-        return trial.purchasePlan(
+        var purchases: PurchasePlan = trial.purchasePlan(
             demand: demand, available: available, interruptions: self.interruptions, refusals: refusals, bound: bound)
+        purchases.aboveGuarantee = try trial.aboveGuarantee(among: waves.flatMap(\.pods))
+        return purchases
     }
 
-    /// Single pods get only what the gangs leave of their nodes, because their own nodes may be cheaper. If a limit then
-    /// keeps one pending, it would take a gang's node after all, so all pods compete for the nodes.
+    /// Single pods get only what the gangs leave of their nodes, because their own nodes may be cheaper.
     ///
     /// - Returns: A lower bound for the cost of nodes for the single pods.
     private func buy(
-        for wave: Wave, _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial,
-        _ refusals: inout UnservedReasons, atSeconds now: Int64?
-    ) throws(RefusedPlan) -> Double {
-        let before = wave.gangs.isEmpty ? nil : (available, trial, refusals)
-        let bound = try self.buy(for: wave, withholding: wave.singles, &available, &trial, &refusals, atSeconds: now)
-        guard let before, wave.singles.contains(where: trial.isPending),
-            available.offerings.indices.contains(where: available.isFull)
-        else { return bound }
-        (available, trial, refusals) = before
-        return try self.buy(for: wave, withholding: [], &available, &trial, &refusals, atSeconds: now)
-    }
-
-    /// - Parameter withheld: The pods that are not placed until the gangs have their nodes.
-    private func buy(
-        for wave: Wave, withholding withheld: [Int], _ available: inout AvailableOfferings,
-        _ trial: inout PurchaseTrial,
+        for wave: PurchaseWave, _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial,
         _ refusals: inout UnservedReasons, atSeconds now: Int64?
     ) throws(RefusedPlan) -> Double {
         let snapshot = trial.original
         // The nodes that were bought for earlier work may have capacity left.
-        if trial.boughtNodeCount > 0 { try trial.replan(self.configuration) }
-        let (gangs, nodeCount) = (
-            wave.gangs.filter { trial.placedCount(of: $0.pods) < $0.pods.count }, trial.boughtNodeCount
-        )
-        let fitting = try trial.membersThatFit(gangs, self.configuration)
-        trial.withheld.formUnion(withheld)
-        try self.buyAtOnce(gangs, besides: fitting, &available, &trial)
-        for gang in wave.gangs where trial.placedCount(of: gang.pods) < gang.pods.count {
-            let launches = GangLaunches(
-                gang, available: available, interruptions: self.interruptions, snapshot: snapshot)
-            if let reason = launches.refusal { refusals.note(gang.pods, reason, fullPools: launches.fullPools) }
-            if launches.refusal == .noOfferingFits,
-                let member = available.blockingMember(among: gang.pods.filter { !fitting.contains($0) }, in: snapshot)
-            {
-                refusals.note(gang.pods, blockedBy: member)
-            }
-            try self.buy(launches, &available, &trial)
-            // Members above the minimum of an elastic gang may be left over.
-            if gang.isElastic { refusals.note(gang.pods.filter { trial.isPending($0) }, .offeringsExhausted) }
-        }
-        trial.withheld.subtract(withheld)
-        if trial.boughtNodeCount > nodeCount, !withheld.isEmpty { try trial.replan(self.configuration) }
+        if trial.boughtNodeCount > 0 { try trial.replan() }
+        let nodeCount: Int = trial.boughtNodeCount
+        trial.withheld.formUnion(wave.singles)
+        try self.buyGangs(wave.gangs, &available, &trial, &refusals)
+        trial.withheld.subtract(wave.singles)
+        if trial.boughtNodeCount > nodeCount, !wave.singles.isEmpty { try trial.replan() }
         let singles = Dictionary(grouping: wave.singles) {
             DeadlineTerms(of: [$0], in: snapshot, interruptions: self.interruptions, atSeconds: now)
         }
@@ -170,36 +144,6 @@ public struct CapacityPlanner: Sendable {
         }
         refusals.noteFullPools(of: wave.pods.filter { trial.isPending($0) }, available, snapshot)
         return bound
-    }
-
-    /// Tries the cheapest launch for every gang in one common trial. Most gangs need no further trial.
-    ///
-    /// - Parameter fitting: The members that fit on existing nodes.
-    private func buyAtOnce(
-        _ gangs: [CapacityDemand.Gang], besides fitting: Set<Int>, _ available: inout AvailableOfferings,
-        _ trial: inout PurchaseTrial
-    ) throws(RefusedPlan) {
-        var (reserved, counts, isAdded) = (available, trial.usedNodes, false)
-        var markets = trial.markets(of: gangs.flatMap(\.pods))
-        for gang in gangs {
-            // Unless the gang must share a topology domain, buy only for the members that do not fit on existing nodes.
-            // If these new nodes turn out to be too few, the gang is tried again alone.
-            var rest = gang
-            rest.pods = gang.requiredAxes.isEmpty ? gang.pods.filter { !fitting.contains($0) } : gang.pods
-            let launches = GangLaunches(
-                rest, available: reserved, interruptions: self.interruptions, snapshot: trial.original)
-            guard !rest.pods.isEmpty,
-                let launch = markets.choose(among: launches, in: trial.original, reserved, self.interruptions)
-            else { continue }
-            trial.add([launch], for: gang.key)
-            counts[launch.offering, default: 0] += launch.count
-            reserved.take(used: counts)
-            isAdded = true
-        }
-        guard isAdded else { return }
-        try trial.replan(self.configuration)
-        trial.dropUnusedNodes()
-        available.take(used: trial.usedNodes)
     }
 
     /// A lower bound for the cost of nodes for all pods that got a node: the largest of the bounds for all pods
@@ -214,24 +158,6 @@ public struct CapacityPlanner: Sendable {
         var ignored = UnservedReasons()
         let together = self.choice(for: gangs.flatMap(\.self) + singles, in: trial.original, available, &ignored)
         return max(together.lowerBound, gangs.map(bound.ofEquals).max() ?? 0)
-    }
-
-    /// Buys the cheapest launch that lets the planner place more members of the gang than before.
-    private func buy(
-        _ launches: GangLaunches, _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
-    ) throws(RefusedPlan) {
-        let before = trial.placedCount(of: launches.gang.pods)
-        guard before < launches.gang.pods.count else { return }
-        for launch in launches.candidates.prefix(self.launchTrialLimit) {
-            var attempt = trial
-            attempt.add([launch], for: launches.gang.key)
-            try attempt.replan(self.configuration)
-            guard attempt.placedCount(of: launches.gang.pods) > before else { continue }
-            attempt.dropUnusedNodes()
-            available.take(used: attempt.usedNodes)
-            trial = attempt
-            return
-        }
     }
 
     /// The launches that `plan` would choose for single pods, before the planner places anything on them. For

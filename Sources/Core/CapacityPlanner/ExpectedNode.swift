@@ -18,6 +18,9 @@ extension NodeState {
         return node
     }
 
+    /// Whether the pod would fit on the node if that were empty.
+    package func runs(_ pod: PodState) -> Bool { CoverProblem.runs(pod, on: self) }
+
     /// Also sets the label by which a pod affinity asks for one NVLink domain.
     package mutating func expect(nvlinkDomain domain: String) {
         self.nvlinkDomain = domain

@@ -1,113 +1,222 @@
 import SchedulingModel
 
-/// The launches that could hold a whole gang, each of one offering.
+/// The purchases that could complete a gang, each of one machine type in one zone.
 struct GangLaunches {
+    struct Candidate {
+        /// One launch, or two if the first fills a capacity reservation.
+        let launches: [Launch]
+        /// The members that use existing nodes.
+        let freePlaces: [PodKey: NodeName]
+        fileprivate let cost: Double
+        /// The cost if the members on free nodes of other zones needed machines too.
+        fileprivate let costOfZone: Double
+        /// Whether members of an elastic gang are left out.
+        fileprivate let isPart: Bool
+
+        /// The launch that decides the price.
+        var launch: Launch { self.launches[self.launches.count - 1] }
+    }
+
     let gang: CapacityDemand.Gang
-    /// The launches to try, best first. They are compared by these rules, in order:
+    /// The purchases to try, best first. They are compared by these rules, in order:
     /// 1. The zone already has members of the gang.
     /// 2. All members of an elastic gang fit.
     /// 3. The members' preferred node affinity weighs more.
     /// 4. The pool has a higher priority.
-    /// 5. The expected cost is lower.
-    /// 6. The offering comes first in the order of the pools.
+    /// 5. What is missing in the zone costs less.
+    /// 6. The expected cost is lower.
+    /// 7. The offering comes first in the order of the pools.
     ///
     /// If the gang's deadline calls for spot or for on-demand nodes, the other capacity type is left out or comes last.
-    private(set) var candidates: [Launch] = []
+    private(set) var candidates: [Candidate] = []
     /// Why there are no candidates; nil if there are some.
-    private(set) var refusal: UnservedPod.Reason?
+    private(set) var refusal: UnservedPod.Reason? = .noOfferingFits
     /// Pools whose limit does not allow all the nodes that the gang needs.
     private(set) var fullPools: [FullPool] = []
+    private let available: AvailableOfferings
+    private let interruptions: InterruptionModel
+    /// The open offerings of capacity reservations.
+    private let reservations: [Int]
+    /// The lowest cost, for the capacity types that the gang's deadline prefers and for the others. Offerings that are
+    /// unavailable now count, too.
+    private var leastCosts: (wanted: Double, other: Double) = (.infinity, .infinity)
 
     init(
-        _ gang: CapacityDemand.Gang, available: AvailableOfferings, interruptions: InterruptionModel,
-        snapshot: ClusterSnapshot
+        _ gang: CapacityDemand.Gang, besides free: FreePlaces = FreePlaces(), available: AvailableOfferings,
+        interruptions: InterruptionModel, snapshot: ClusterSnapshot
     ) {
-        self.gang = gang
+        (self.gang, self.available, self.interruptions) = (gang, available, interruptions)
+        self.reservations = available.offerings.indices.filter {
+            available.offerings[$0].key.capacityType == .reserved && available.isOpen($0, count: 1)
+        }
         let shapes = DemandShape.shapes(of: gang.pods, in: snapshot)
         let problem = CoverProblem(
             shapes: shapes, offerings: available.offerings,
             costs: available.offerings.map { Double($0.pricePerHourMicroUSD) },
             pools: (available.poolByOffering, available.headroom))
-        var found: [(launch: Launch, cost: Double, isPart: Bool)] = []
-        var worst = UnservedPod.Reason.noOfferingFits
-        // The lowest cost of nodes for the whole gang, once for the capacity types that its deadline prefers and once
-        // for the other types. Offerings that are unavailable now count, too.
-        var (wantedCost, otherCost) = (Double.infinity, Double.infinity)
-        let nodeCounts = NodeCounts(gang, in: snapshot)
+        let nodeCounts = NodeCounts(gang, shapes, in: snapshot)
         for offering in available.offerings.indices where available.allows(offering, available.scope) {
-            guard let needed = problem.nodesNeeded(on: offering) else { continue }
-            for (wanted, count) in nodeCounts.tried(needed, headroom: available.headroom(of: offering)) {
-                guard gang.requiredAxes.allSatisfy({ available.promises($0, offering, count: count) }) else {
-                    if worst == .noOfferingFits { worst = .launchCannotPromiseDomain }
-                    continue
-                }
-                let cost = interruptions.expectedCostPerHour(
-                    available.offerings[offering], count: count, together: true)
-                if gang.terms.allows(available.offerings[offering].key.capacityType) {
-                    wantedCost = min(wantedCost, cost)
-                } else {
-                    otherCost = min(otherCost, cost)
-                }
-                worst = .offeringsExhausted
-                if available.countWithinLimits(of: offering) < count {
-                    self.fullPools.note(available.fullPool(of: offering, count: count))
-                }
-                guard available.isOpen(offering, count: count) else { continue }
-                found.append((available.launch(of: offering, count: count), cost, count < wanted))
+            let places: FreePlaces.Places = free[offering]
+            var (missing, missingNear): ([Int], [Int]) = (problem.demand, problem.demand)
+            for (index, shape) in shapes.enumerated() where !places.all.isEmpty {
+                missing[index] -= shape.pods.count { places.all[snapshot.pods[$0].key] != nil }
+                // A launcher may be anywhere.
+                missingNear[index] =
+                    shape.pod.usesDevices
+                    ? shape.pods.count { !places.near.contains(snapshot.pods[$0].key) } : missing[index]
+            }
+            guard let needed = problem.nodesNeeded(for: missing, on: offering), needed > 0 else { continue }
+            let neededNear: Int? = missingNear == missing ? nil : problem.nodesNeeded(for: missingNear, on: offering)
+            let reservation: Int? = self.reservation(beside: offering) {
+                problem.nodesNeeded(for: missing, on: $0) == needed
+            }
+            for counts in nodeCounts.tried(needed, for: missing, headroom: available.headroom(of: offering)) {
+                self.consider(
+                    offering, after: reservation, counts, farCount: max(0, (neededNear ?? 0) - needed), places.all)
             }
         }
-        func isFar(_ launch: Launch) -> Int {
-            let zone = available.offerings[launch.offering].key.zone
-            return gang.zones.isEmpty || gang.zones.contains(zone) ? 0 : 1
+        self.rank(choosy: shapes.filter(\.pod.statesPlacement).map(\.pod.constraints))
+    }
+
+    /// - Parameter farCount: How many more machines would keep the whole gang in the offering's zone.
+    private mutating func consider(
+        _ offering: Int, after reservation: Int?, _ counts: (wanted: Int, count: Int), farCount: Int,
+        _ free: [PodKey: NodeName]
+    ) {
+        guard self.gang.requiredAxes.allSatisfy({ self.available.promises($0, offering, count: counts.count) }) else {
+            if self.refusal == .noOfferingFits { self.refusal = .launchCannotPromiseDomain }
+            return
         }
-        func isAllowed(_ launch: Launch) -> Bool {
-            gang.terms.allows(available.offerings[launch.offering].key.capacityType)
+        self.refusal = .offeringsExhausted
+        var (left, launches, count) = (self.available, [Launch](), counts.count)
+        if let reservation, case let reserved = left.headroom(of: reservation), reserved < count {
+            launches.append(self.launch(of: reservation, count: reserved))
+            left.add(reserved, of: reservation)
+            count -= reserved
         }
-        let choosy = shapes.filter(\.pod.statesPlacement).map(\.pod.constraints)
-        func order(_ candidate: (launch: Launch, cost: Double, isPart: Bool)) -> (Int, Int, Int, Int, Double, Int) {
-            let offering = candidate.launch.offering
-            let weight = choosy.reduce(0) { $0 + $1.affinityWeight(of: candidate.launch.template) }
-            return (
-                isFar(candidate.launch), candidate.isPart ? 1 : 0, -weight, -available.priority(of: offering),
-                candidate.cost,
-                offering
-            )
+        let paid: Double = launches.reduce(0) { $0 + self.cost(of: $1.offering, count: $1.count) }
+        let cost: Double = paid + self.cost(of: offering, count: count)
+        if self.isWanted(offering) {
+            self.leastCosts.wanted = min(self.leastCosts.wanted, cost)
+        } else {
+            self.leastCosts.other = min(self.leastCosts.other, cost)
         }
-        let ordered = found.sorted { order($0) < order($1) }.map(\.launch)
+        if left.countWithinLimits(of: offering) < count {
+            self.fullPools.note(left.fullPool(of: offering, count: count))
+        }
+        guard left.isOpen(offering, count: count) else { return }
+        self.candidates.append(
+            Candidate(
+                launches: launches + [self.launch(of: offering, count: count)], freePlaces: free, cost: cost,
+                costOfZone: paid + self.cost(of: offering, count: count + farCount),
+                isPart: counts.count < counts.wanted))
+    }
+
+    /// A free machine counts as a millionth of a dollar, so that fewer are preferred.
+    private func cost(of offering: Int, count: Int) -> Double {
+        max(
+            Double(count),
+            self.interruptions.expectedCostPerHour(self.available.offerings[offering], count: count, together: true))
+    }
+
+    private func isWanted(_ offering: Int) -> Bool {
+        self.gang.terms.allows(self.available.offerings[offering].key.capacityType)
+    }
+
+    // MARK: Capacity reservations
+
+    private func reservation(beside offering: Int, where suits: (Int) -> Bool) -> Int? {
+        self.reservations.first { self.canComplete($0, with: offering) && suits($0) }
+    }
+
+    /// Whether the gang may get machines of both offerings, in two launches.
+    private func canComplete(_ reservation: Int, with offering: Int) -> Bool {
+        let (reserved, other) = (self.available.offerings[reservation], self.available.offerings[offering])
+        return other.key.capacityType != .reserved
+            && (reserved.key.instanceType, reserved.key.zone) == (other.key.instanceType, other.key.zone)
+            && self.gang.knowsDomains(of: reserved.template)
+            && self.gang.requiredAxes.allSatisfy { reserved.template.domain(on: $0) == other.template.domain(on: $0) }
+            // An order may wait in the cloud's queue for days.
+            && [reservation, offering].allSatisfy {
+                self.available.pools[self.available.poolByOffering[$0]].launchWaitSeconds == 0
+            }
+    }
+
+    private func launch(of offering: Int, count: Int) -> Launch {
+        var launch: Launch = self.available.launch(of: offering, count: count)
+        launch.isUsefulInPart =
+            self.reservations.contains(offering)
+            && self.available.offerings.indices.contains {
+                self.canComplete(offering, with: $0) && self.available.isOpen($0, count: 1)
+            }
+        return launch
+    }
+
+    // MARK: The order
+
+    /// Candidates that differ only in their machines.
+    private struct Rivals: Hashable {
+        /// Rules 1 to 4; less is better.
+        let merits: [Int]
+        let zone: String
+        let isWanted: Bool
+    }
+
+    /// - Parameter choosy: The constraints of the members that say where they want to run.
+    private mutating func rank(choosy: [SchedulingConstraints]) {
+        let found: [Candidate] = self.candidates
+        let rivals: [Rivals] = found.map { candidate in
+            let zone: String = self.available.offerings[candidate.launch.offering].key.zone
+            let isNear: Bool = self.gang.zones.isEmpty || self.gang.zones.contains(zone)
+            let weight: Int = choosy.reduce(0) { $0 + $1.affinityWeight(of: candidate.launch.template) }
+            let priority: Int = self.available.priority(of: candidate.launch.offering)
+            return Rivals(
+                merits: [isNear ? 0 : 1, candidate.isPart ? 1 : 0, -weight, -priority], zone: zone,
+                isWanted: self.isWanted(candidate.launch.offering))
+        }
+        let zoneCosts: [Rivals: Double] = Dictionary(zip(rivals, found.map(\.costOfZone)), uniquingKeysWith: min)
+        let costs: [(Double, Double, Int)] = zip(found, rivals).map {
+            (max($0.cost, zoneCosts[$1] ?? 0), $0.cost, $0.launch.offering)
+        }
+        let ordered: [Candidate] = found.indices.sorted {
+            rivals[$0].merits == rivals[$1].merits
+                ? costs[$0] < costs[$1] : rivals[$0].merits.lexicographicallyPrecedes(rivals[$1].merits)
+        }.map { found[$0] }
         // The gang waits for spot only to save money, so it does not wait if another offering is cheaper.
-        let waits = gang.terms == .patient && wantedCost <= otherCost && wantedCost < .infinity
-        self.candidates = gang.terms == .patient && !waits ? ordered : ordered.filter(isAllowed)
+        let waits: Bool = self.leastCosts.wanted <= self.leastCosts.other && self.leastCosts.wanted < .infinity
+        self.candidates =
+            self.gang.terms == .patient && !waits ? ordered : ordered.filter { self.isWanted($0.launch.offering) }
         // An urgent gang uses spot if nothing else is available.
-        if gang.terms == .urgent { self.candidates += ordered.filter { !isAllowed($0) } }
-        self.refusal = self.candidates.isEmpty ? (ordered.isEmpty ? worst : .waitsForSpot) : nil
+        if self.gang.terms == .urgent { self.candidates += ordered.filter { !self.isWanted($0.launch.offering) } }
+        if !ordered.isEmpty { self.refusal = self.candidates.isEmpty ? .waitsForSpot : nil }
     }
 }
 
 /// The node counts that are tried for a gang.
 private struct NodeCounts {
-    private let memberCount: Int
-    /// The number of members that cannot share a node with a similar member, because of host ports or anti-affinity.
-    private let apartCount: Int
+    /// For each shape, the members that cannot share a node with a similar member, because of host ports or anti-affinity.
+    private let apartCounts: [Int]
     /// Whether the gang may need more nodes than its requests suggest: members have pod affinity, anti-affinity or
     /// spread rules, or claim DRA devices.
     private let mayNeedMore: Bool
     private let isElastic: Bool
 
-    init(_ gang: CapacityDemand.Gang, in snapshot: ClusterSnapshot) {
+    init(_ gang: CapacityDemand.Gang, _ shapes: [DemandShape], in snapshot: ClusterSnapshot) {
         let pods = gang.pods.map { snapshot.pods[$0] }
-        self.memberCount = pods.count
-        self.apartCount = pods.count(where: \.keepsItsLikeAway)
+        self.apartCounts = shapes.map { $0.pods.count { snapshot.pods[$0].keepsItsLikeAway } }
         self.mayNeedMore = pods.contains { $0.looksAtOtherPods || $0.claimsDevices }
         self.isElastic = gang.isElastic
     }
 
     /// - Parameters:
     ///   - needed: The number of nodes that the members' requests need.
+    ///   - missing: For each shape, the members that need a new node.
     ///   - headroom: How many more nodes the pool may have. An elastic gang uses what is available.
-    func tried(_ needed: Int, headroom: Int) -> [(wanted: Int, count: Int)] {
-        let least = max(needed, self.apartCount)
+    func tried(_ needed: Int, for missing: [Int], headroom: Int) -> [(wanted: Int, count: Int)] {
+        let least = max(needed, zip(missing, self.apartCounts).map(min).reduce(0, +))
+        let memberCount: Int = missing.reduce(0, +)
         // Both counts are tried. Nodes that the planner leaves empty are not bought.
-        let wanted = self.mayNeedMore && least < self.memberCount ? [least, self.memberCount] : [least]
+        let wanted = self.mayNeedMore && least < memberCount ? [least, memberCount] : [least]
         var tried: [(wanted: Int, count: Int)] = []
         for wanted in wanted {
             let count = self.isElastic && headroom > 0 ? min(wanted, headroom) : wanted
@@ -130,12 +239,12 @@ extension PodState {
 }
 
 extension CoverProblem {
-    /// The number of nodes of one offering that hold all pods by first fit; nil if some shape cannot run there.
-    func nodesNeeded(on offering: Int) -> Int? {
-        let shapes = Array(0..<self.shapeCount)
+    /// The number of nodes of one offering that hold so many pods of each shape by first fit; nil if one cannot run there.
+    func nodesNeeded(for demand: [Int], on offering: Int) -> Int? {
+        let shapes = demand.indices.filter { demand[$0] > 0 }
         guard shapes.allSatisfy({ self.mostAlone($0, on: offering) > 0 }) else { return nil }
         let order = shapes.sorted { (self.share($1, of: offering), $0) < (self.share($0, of: offering), $1) }
-        var left = self.demand
+        var left = demand
         var found = 0
         while left.contains(where: { $0 > 0 }) {
             let pattern = self.filled(offering, order: order, left: left)

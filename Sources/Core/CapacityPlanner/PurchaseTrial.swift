@@ -1,15 +1,15 @@
 import SchedulingCycle
 import SchedulingModel
 
-/// A snapshot with additional nodes that could be bought. A pod that the trial has placed stays on its node in later
+/// A `Trial` with additional nodes that could be bought. A pod that the trial has placed stays on its node in later
 /// steps.
 ///
 /// How to use it: 1. `add` nodes. 2. `replan` places the pending pods and verifies the result. 3. `dropUnusedNodes`.
 /// Then continue with 1, or finish with `purchasePlan`. A copy of the value is a separate trial.
 struct PurchaseTrial {
     let original: ClusterSnapshot
-    /// Like `original.pods`, but the placed pods are bound.
-    private var pods: [PodState]
+    /// Has the pods of `original` in their order, but not the bought nodes.
+    private var base: Trial
     private var bought: [BoughtNode] = []
     private var launchCount = 0
     private var nodeCount = 0
@@ -23,14 +23,19 @@ struct PurchaseTrial {
         var state: NodeState
         var offering: Int
         var group: PodGroupKey?
+        var isUsefulInPart: Bool
     }
 
-    init(snapshot: ClusterSnapshot, plan: Plan) {
-        self.original = snapshot
-        self.pods = snapshot.pods
-        self.domainLabels = Self.domainLabels(of: snapshot)
-        self.bind(plan.assignments)
+    /// - Parameter plan: The trial's plan.
+    init(_ trial: Trial, plan: Plan) {
+        self.original = trial.snapshot
+        self.domainLabels = Self.domainLabels(of: self.original)
+        self.base = trial
+        self.base.pods = self.original.pods
+        self.base.start(plan.assignments)
     }
+
+    private var pods: [PodState] { self.base.pods }
 
     var boughtNodeCount: Int { self.bought.count }
 
@@ -43,25 +48,25 @@ struct PurchaseTrial {
 
     func placedCount(of pods: [Int]) -> Int { pods.count { !self.isPending($0) } }
 
-    private mutating func bind(_ assignments: [Assignment]) {
-        for assignment in assignments {
-            guard let index = self.original.podIndex(of: assignment.pod) else { continue }
-            self.pods[index].schedulingPhase = .bound(assignment.node)
-            self.pods[index].holdDevices(of: assignment)
-            if let rank = assignment.rank { self.pods[index].rank = rank }
-        }
-    }
+    /// See `Trial.turn`.
+    func turn(of pod: Int) -> Int { self.base.turn(of: self.pods[pod].key) }
 
-    mutating func add(_ launches: [Launch], for group: PodGroupKey?) {
+    /// - Returns: The names of the new nodes.
+    @discardableResult
+    mutating func add(_ launches: [Launch], for group: PodGroupKey?) -> [NodeName] {
+        let first: Int = self.bought.count
         for launch in launches {
             self.launchCount += 1
             for _ in 0..<launch.count {
                 self.nodeCount += 1
                 var state = Self.node(of: launch, launch: self.launchCount, number: self.nodeCount)
                 for key in self.domainLabels where state.labels[key] == nil { state.labels[key] = "(\(state.name))" }
-                self.bought.append(BoughtNode(state: state, offering: launch.offering, group: group))
+                self.bought.append(
+                    BoughtNode(
+                        state: state, offering: launch.offering, group: group, isUsefulInPart: launch.isUsefulInPart))
             }
         }
+        return self.bought[first...].map(\.state.name)
     }
 
     private static func domainLabels(of snapshot: ClusterSnapshot) -> [String] {
@@ -83,61 +88,57 @@ struct PurchaseTrial {
             sharesNVLink: launch.sharesNVLink)
     }
 
-    /// The cluster with the bought nodes, and without the withheld pods.
-    var snapshot: ClusterSnapshot {
-        let pods =
-            self.withheld.isEmpty
-            ? self.pods
-            : self.pods.indices.filter { !self.withheld.contains($0) || !self.isPending($0) }.map { self.pods[$0] }
-        return ClusterSnapshot(
-            nodes: self.original.nodes + self.bought.map(\.state), pods: pods, groups: self.original.groups,
-            topology: self.original.topology)
+    private var trial: Trial {
+        var trial: Trial = self.base
+        trial.nodes += self.bought.map(\.state)
+        trial.withheld.formUnion(self.withheld.map { self.pods[$0].key })
+        return trial
     }
+
+    /// The cluster with the bought nodes.
+    var snapshot: ClusterSnapshot { self.trial.snapshot }
+
+    var freeRoom: FreeRoom { FreeRoom(self.trial) }
 
     func markets(of pods: [Int]) -> ServiceMarkets { ServiceMarkets(of: pods.map { self.pods[$0] }, in: self.snapshot) }
 
     /// Places pending pods and binds them in the trial.
-    mutating func replan(_ configuration: PlannerConfiguration) throws(RefusedPlan) {
-        self.bind(try Planner(configuration: configuration).plan(self.snapshot).assignments)
+    ///
+    /// - Parameter nodes: For some pods, the node that they try first, as they will once it is bought.
+    mutating func replan(holding nodes: [Int: NodeName] = [:]) throws(RefusedPlan) {
+        var trial: Trial = self.trial
+        for (pod, node) in nodes { trial.pods[pod].boughtNode = node }
+        self.base.start(try trial.starts())
     }
 
     /// Like `replan`, but each pod first tries the node that the search chose for it.
     ///
     /// - Parameter first: The number of nodes that were bought before the search.
-    mutating func replan(
-        _ configuration: PlannerConfiguration, following contents: [CapacityPlanner.Choice.Node], after first: Int
-    ) throws(RefusedPlan) {
-        var (guided, rest) = (self, Dictionary(grouping: contents, by: \.offering))
+    mutating func replan(following contents: [CapacityPlanner.Choice.Node], after first: Int) throws(RefusedPlan) {
+        var (nodes, rest) = ([Int: NodeName](), Dictionary(grouping: contents, by: \.offering))
         let planned = self.bought[first...].map { rest[$0.offering]?.popLast() }
         // Some of a service's machines may be in another market than the search chose.
         var moved = rest.sorted { $0.key < $1.key }.flatMap(\.value)
         for (node, content) in zip(self.bought[first...], planned) {
-            for pod in (content ?? moved.popLast())?.pods ?? [] { guided.pods[pod].nominatedNode = node.state.name }
+            for pod in (content ?? moved.popLast())?.pods ?? [] { nodes[pod] = node.state.name }
         }
-        self.bind(try Planner(configuration: configuration).plan(guided.snapshot).assignments)
+        try self.replan(holding: nodes)
+    }
+
+    /// Those of these pods that may not borrow, now that the others have started.
+    func aboveGuarantee(among pods: [Int]) throws(RefusedPlan) -> [PendingPod] {
+        guard self.base.hasGuarantees, case let waiting = Set(pods.filter(self.isPending).map { self.pods[$0].key }),
+            !waiting.isEmpty, waiting.count < pods.count
+        else { return [] }
+        var trial: Trial = self.trial
+        trial.withheld.subtract(waiting)
+        return try trial.plan().pending.filter { $0.reason == .aboveGuarantee && waiting.contains($0.pod) }
     }
 
     /// Removes bought nodes that are still empty.
     mutating func dropUnusedNodes() {
         let used = Set(self.pods.compactMap(\.node))
         self.bought.removeAll { !used.contains($0.state.name) }
-    }
-
-    /// Members that would each fit on existing nodes if they were single pods.
-    func membersThatFit(
-        _ gangs: [CapacityDemand.Gang], _ configuration: PlannerConfiguration
-    ) throws(RefusedPlan) -> Set<Int> {
-        let members = Set(gangs.flatMap(\.pods))
-        guard !members.isEmpty, !self.original.nodes.isEmpty else { return [] }
-        let pods = self.pods.indices.compactMap { index -> PodState? in
-            var pod = self.pods[index]
-            if members.contains(index) { pod.group = nil } else if pod.node == nil { return nil }
-            return pod
-        }
-        let snapshot = ClusterSnapshot(
-            nodes: self.original.nodes, pods: pods, groups: self.original.groups, topology: self.original.topology)
-        let plan = try Planner(configuration: configuration).plan(snapshot)
-        return Set(plan.assignments.compactMap { self.original.podIndex(of: $0.pod) })
     }
 
     /// If exactly one gang uses a bought node, attributes the node to that gang. The planner may have placed a gang on
@@ -171,7 +172,18 @@ struct PurchaseTrial {
             if lots[lot] == nil { order.append(lot) }
             lots[lot, default: []].append(podsByNode[node.state.name, default: []].map(\.key))
         }
-        let purchases = order.map { Self.purchase($0, podsByNode: lots[$0] ?? [], available, interruptions) }
+        let members: [PodGroupKey?: [Int]] = Dictionary(demand.gangs.map { ($0.key, $0.pods) }) { $1 }
+        let divisible: Set<Lot> = Set(
+            self.bought.filter(\.isUsefulInPart).map { Lot(offering: $0.offering, group: $0.group) })
+        let purchases = order.map { lot in
+            var purchase: Purchase = Self.purchase(lot, podsByNode: lots[lot] ?? [], available, interruptions)
+            purchase.isUsefulInPart = divisible.contains(lot)
+            for pod in members[lot.group, default: []].map({ self.pods[$0] }) {
+                guard let node = pod.node, self.original.nodeIndex(of: node) != nil else { continue }
+                purchase.membersByFreeNode[node, default: []].append(pod.key)
+            }
+            return purchase
+        }
         let waiting = self.pods.indices.filter { demand.isPending[$0] && self.isPending($0) }
         let unserved = waiting.map { index in
             let key = self.original.pods[index].key

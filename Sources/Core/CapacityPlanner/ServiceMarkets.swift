@@ -95,20 +95,23 @@ struct ServiceMarkets {
     mutating func choose(
         among launches: GangLaunches, in snapshot: ClusterSnapshot, _ available: AvailableOfferings,
         _ interruptions: InterruptionModel
-    ) -> Launch? {
+    ) -> GangLaunches.Candidate? {
         let pods = launches.gang.pods.map { snapshot.pods[$0] }
-        guard let best = launches.candidates.first, launches.gang.zones.isEmpty,
+        guard let best = launches.candidates.first, launches.gang.zones.isEmpty, best.freePlaces.isEmpty,
+            best.launches.count == 1,
             case let services = Self.services(of: pods), !services.isEmpty
         else { return launches.candidates.first }
         let options =
             [best]
             + launches.candidates.filter {
-                $0.count == best.count
+                $0.launch.count == best.launch.count
                     && Self.isAlternative(
-                        available.offerings[$0.offering], to: available.offerings[best.offering], for: pods,
+                        available.offerings[$0.launch.offering], to: available.offerings[best.launch.offering],
+                        for: pods,
                         interruptions)
             }
         return options[
-            self.add(best.count, toOneOf: options.map { available.offerings[$0.offering].key }, for: services)]
+            self.add(
+                best.launch.count, toOneOf: options.map { available.offerings[$0.launch.offering].key }, for: services)]
     }
 }

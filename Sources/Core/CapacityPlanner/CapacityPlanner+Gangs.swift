@@ -1,0 +1,88 @@
+import SchedulingCycle
+import SchedulingModel
+
+/// Buys nodes for gangs.
+extension CapacityPlanner {
+    /// Buys what each gang lacks. If the planner still cannot place a gang, tries machines for all its members.
+    func buyGangs(
+        _ all: [CapacityDemand.Gang], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial,
+        _ refusals: inout UnservedReasons
+    ) throws(RefusedPlan) {
+        let gangs: [CapacityDemand.Gang] = all.filter { $0.pods.contains(where: trial.isPending) }
+        guard !gangs.isEmpty, case let snapshot = trial.original else { return }
+        let fitting: Set<PodKey> = try self.buyAtOnce(gangs, &available, &trial)
+        for gang in gangs where gang.pods.contains(where: trial.isPending) {
+            let launches: GangLaunches = GangLaunches(
+                gang, available: available, interruptions: self.interruptions, snapshot: snapshot)
+            if let reason = launches.refusal { refusals.note(gang.pods, reason, fullPools: launches.fullPools) }
+            if launches.refusal == .noOfferingFits,
+                let member = available.blockingMember(
+                    among: gang.pods.filter { !fitting.contains(snapshot.pods[$0].key) }, in: snapshot)
+            {
+                refusals.note(gang.pods, blockedBy: member)
+            }
+            try self.buy(launches, &available, &trial)
+            // Members above the minimum of an elastic gang may be left over.
+            if gang.isElastic { refusals.note(gang.pods.filter(trial.isPending), .offeringsExhausted) }
+        }
+    }
+
+    /// Tries the best purchase for every gang in one common trial. Most gangs need no further trial.
+    ///
+    /// - Returns: The members that fit on existing nodes.
+    private func buyAtOnce(
+        _ gangs: [CapacityDemand.Gang], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
+    ) throws(RefusedPlan) -> Set<PodKey> {
+        let (snapshot, members) = (trial.original, gangs.flatMap(\.pods))
+        var (left, room, markets) = (available, trial.freeRoom, trial.markets(of: members))
+        var (planned, fitting, buyerCount): ([Int: NodeName], Set<PodKey>, Int) = ([:], [], 0)
+        for var gang in gangs {
+            gang.pods = gang.pods.filter(trial.isPending)
+            let free: FreePlaces = FreePlaces(of: gang, beside: left.offerings, &room, snapshot)
+            fitting.formUnion(free.anywhere.keys)
+            let launches: GangLaunches = GangLaunches(
+                gang, besides: free, available: left, interruptions: self.interruptions, snapshot: snapshot)
+            guard let choice = markets.choose(among: launches, in: snapshot, left, self.interruptions) else { continue }
+            var new: ArraySlice<NodeName> = trial.add(choice.launches, for: gang.key)[...]
+            let first: NodeName? = new.first
+            // The planner divides the members among all these nodes.
+            for pod in gang.pods { planned[pod] = choice.freePlaces[snapshot.pods[pod].key] ?? new.popFirst() ?? first }
+            for launch in choice.launches { left.add(launch.count, of: launch.offering) }
+            room.take(choice.freePlaces)
+            buyerCount += 1
+        }
+        guard buyerCount > 0 else { return fitting }
+        var shared: PurchaseTrial = trial
+        try trial.replan(holding: planned)
+        trial.dropUnusedNodes()
+        // Gangs that do not fill their machines may need fewer together.
+        if buyerCount > 1 {
+            try shared.replan()
+            shared.dropUnusedNodes()
+            if shared.boughtNodeCount < trial.boughtNodeCount,
+                members.allSatisfy({ trial.isPending($0) || !shared.isPending($0) })
+            {
+                trial = shared
+            }
+        }
+        available.take(used: trial.usedNodes)
+        return fitting
+    }
+
+    /// Makes the best purchase that lets the planner place more members of the gang than before.
+    private func buy(
+        _ launches: GangLaunches, _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
+    ) throws(RefusedPlan) {
+        let before: Int = trial.placedCount(of: launches.gang.pods)
+        for candidate in launches.candidates.prefix(self.launchTrialLimit) {
+            var attempt: PurchaseTrial = trial
+            attempt.add(candidate.launches, for: launches.gang.key)
+            try attempt.replan()
+            guard attempt.placedCount(of: launches.gang.pods) > before else { continue }
+            attempt.dropUnusedNodes()
+            available.take(used: attempt.usedNodes)
+            trial = attempt
+            return
+        }
+    }
+}
