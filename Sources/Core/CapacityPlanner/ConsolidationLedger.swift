@@ -4,6 +4,7 @@ import SchedulingModel
 /// The cluster as it changes while nodes are scaled down, and what remains of the limits.
 struct ConsolidationLedger {
     private(set) var snapshot: ClusterSnapshot
+    private var trial: Trial
     private(set) var scaleDowns: [ConsolidationPlanner.ScaleDown] = []
     private let pools: [String: NodePool]
     private var limits: ConsolidationPlanner.Limits
@@ -12,15 +13,16 @@ struct ConsolidationLedger {
     private let hierarchy: GroupHierarchy
 
     init(
-        snapshot: ClusterSnapshot, pools: [NodePool], owned: [ConsolidationPlanner.OwnedNode],
+        _ trial: Trial, pools: [NodePool], owned: [ConsolidationPlanner.OwnedNode],
         limits: ConsolidationPlanner.Limits
     ) {
-        self.snapshot = snapshot
+        (self.trial, self.snapshot) = (trial, trial.snapshot)
         self.pools = Dictionary(pools.map { ($0.name, $0) }, uniquingKeysWith: { first, _ in first })
         self.limits = limits
         self.nodeCounts = self.pools.mapValues(\.nodeCount)
+
         for node in owned where node.emptySinceSeconds != nil { self.emptyCounts[node.pool, default: 0] += 1 }
-        self.hierarchy = GroupHierarchy(snapshot.groups)
+        self.hierarchy = GroupHierarchy(self.snapshot.groups)
     }
 
     // MARK: Limits
@@ -69,52 +71,29 @@ struct ConsolidationLedger {
     /// New assignments for all of these pods in a cluster without the node; nil if any pod does not fit. The trial
     /// includes `limits.closedNodes`, because those nodes will exist when the pods are placed. If the planner chooses
     /// one of those nodes, the result is nil.
-    func moves(
-        of pods: [Int], awayFrom node: NodeName, _ configuration: PlannerConfiguration
-    ) throws(RefusedPlan) -> [Assignment]? {
-        let moving = Set(pods)
-        var states: [PodState] = []
-        for (index, state) in self.snapshot.pods.enumerated() {
-            // Other pending pods are left out, because they must not take the capacity first.
-            var pod = state
-            if moving.contains(index) {
-                pod.schedulingPhase = .pending
-                pod.dropDevices()
-            } else if pod.node == nil || pod.node == node {
-                continue
-            }
-            states.append(pod)
-        }
-        let trial = ClusterSnapshot(
-            nodes: self.snapshot.nodes.filter { $0.name != node }, pods: states, groups: self.snapshot.groups,
-            topology: self.snapshot.topology)
-        let plan = try Planner(configuration: configuration).plan(trial)
-        guard plan.pending.isEmpty, plan.assignments.count == pods.count,
-            !plan.assignments.contains(where: { self.limits.closedNodes.contains($0.node) }),
-            self.snapshot.keepsPreferences(after: plan.assignments, in: trial)
+    func moves(of pods: [Int], awayFrom node: NodeName) throws(RefusedPlan) -> [Assignment]? {
+        var trial: Trial = self.trial
+        trial.move(Set(pods.map { self.snapshot.pods[$0].key }))
+        trial.remove([node])
+        let starts: [Assignment] = try trial.starts()
+        guard starts.count == pods.count, !starts.contains(where: { self.limits.closedNodes.contains($0.node) }),
+            self.snapshot.keepsPreferences(after: starts, in: trial.snapshot)
         else { return nil }
-        return plan.assignments
+        return starts
     }
 
     /// Removes the node from the cluster, moves its pods, and updates the limits.
     mutating func scaleDown(_ node: ConsolidationPlanner.OwnedNode, moves: [Assignment]) {
-        let places = Dictionary(moves.map { ($0.pod, $0) }, uniquingKeysWith: { first, _ in first })
-        let pods = self.snapshot.pods.compactMap { state -> PodState? in
-            var pod = state
-            if let place = places[pod.key] {
-                pod.schedulingPhase = .bound(place.node)
-                pod.holdDevices(of: place)
-            }
-            return pod.node == node.name ? nil : pod
-        }
-        self.snapshot = ClusterSnapshot(
-            nodes: self.snapshot.nodes.filter { $0.name != node.name }, pods: pods, groups: self.snapshot.groups,
-            topology: self.snapshot.topology)
+        let moved: Set<PodKey> = Set(moves.map(\.pod))
+        self.trial.move(moved)
+        self.trial.start(moves)
+        self.trial.remove([node.name])
+        self.snapshot = self.trial.snapshot
         self.nodeCounts[node.pool, default: 0] -= 1
         if let budget = self.limits.nodeBudgets[node.pool] { self.limits.nodeBudgets[node.pool] = budget - 1 }
         if node.emptySinceSeconds != nil { self.emptyCounts[node.pool, default: 0] -= 1 }
         for index in self.limits.podBudgets.indices {
-            self.limits.podBudgets[index].allowedDisruptions -= places.keys.count {
+            self.limits.podBudgets[index].allowedDisruptions -= moved.count {
                 self.limits.podBudgets[index].pods.contains($0)
             }
         }

@@ -95,7 +95,16 @@ public struct ConsolidationPlanner: Sendable {
     public func plan(
         _ snapshot: ClusterSnapshot, owned: [OwnedNode], pools: [NodePool], limits: Limits, atSeconds now: Int64
     ) throws(RefusedPlan) -> [ScaleDown] {
-        var ledger = ConsolidationLedger(snapshot: snapshot, pools: pools, owned: owned, limits: limits)
+        try self.plan(
+            Trial(snapshot, self.configuration, atSeconds: now), owned: owned, pools: pools, limits: limits,
+            atSeconds: now)
+    }
+
+    /// Like the `plan` for a snapshot, but by the trial's guarantees and holds.
+    package func plan(
+        _ trial: Trial, owned: [OwnedNode], pools: [NodePool], limits: Limits, atSeconds now: Int64
+    ) throws(RefusedPlan) -> [ScaleDown] {
+        var ledger = ConsolidationLedger(trial, pools: pools, owned: owned, limits: limits)
         let byPrice = owned.sorted { ($1.pricePerHourMicroUSD, $0.name) < ($0.pricePerHourMicroUSD, $1.name) }
         for node in byPrice {
             guard let since = node.emptySinceSeconds, now - since >= self.emptyDelaySeconds,
@@ -111,7 +120,7 @@ public struct ConsolidationPlanner: Sendable {
                     pods.map { ledger.snapshot.pods[$0] }, off: node.name, ledger.snapshot, atSeconds: now)
             else { continue }
             trials += 1
-            if let moves = try ledger.moves(of: pods, awayFrom: node.name, self.configuration) {
+            if let moves = try ledger.moves(of: pods, awayFrom: node.name) {
                 ledger.scaleDown(node, moves: moves)
             }
         }

@@ -76,7 +76,8 @@ public struct ReplacementPlanner: Sendable {
         of node: ConsolidationPlanner.OwnedNode, boughtAs offering: NodeOffering, in snapshot: ClusterSnapshot,
         pools: [NodePool], limits: ConsolidationPlanner.Limits, blocked: Set<OfferingKey>, atSeconds now: Int64
     ) throws(RefusedPlan) -> NodeOffering? {
-        let ledger = ConsolidationLedger(snapshot: snapshot, pools: pools, owned: [node], limits: limits)
+        let trial: Trial = Trial(snapshot, self.configuration, atSeconds: now)
+        let ledger = ConsolidationLedger(trial, pools: pools, owned: [node], limits: limits)
         guard let pods = ledger.movablePods(on: node.name), !pods.isEmpty, ledger.mayMove(pods),
             pods.allSatisfy({ snapshot.pods[$0].node == node.name }), !node.mustStay,
             limits.nodeBudgets[node.pool] ?? 1 > 0
@@ -85,7 +86,7 @@ public struct ReplacementPlanner: Sendable {
         let offers = self.offers(for: workload, pools: pools, atSeconds: now).filter {
             !blocked.contains($0.offering.key)
         }
-        return try self.firstThatFits(offers, workload, in: snapshot, pools: pools)?.offering
+        return try self.firstThatFits(offers, workload, in: trial, pools: pools)?.offering
     }
 
     // MARK: Prices
@@ -221,8 +222,9 @@ public struct ReplacementPlanner: Sendable {
 
     /// Tries `trialLimit` machine types that are large enough, and then the present type in up to three zones.
     package func firstThatFits(
-        _ offers: [Offer], _ workload: Workload, in snapshot: ClusterSnapshot, pools: [NodePool]
+        _ offers: [Offer], _ workload: Workload, in trial: Trial, pools: [NodePool]
     ) throws(RefusedPlan) -> Offer? {
+        let snapshot: ClusterSnapshot = trial.snapshot
         let offers = self.preferringOtherMarkets(offers, workload, in: snapshot)
         let old = snapshot.nodeIndex(of: workload.bought[0].node.name).map { snapshot.nodes[$0].labels } ?? [:]
         // The zones of one type have almost the same price, and would use up the trials.
@@ -238,7 +240,7 @@ public struct ReplacementPlanner: Sendable {
         for offer in firsts + sameType.prefix(3) where tried.insert(offer).inserted {
             let replaced = offer.minCount == nil ? workload : workload.replacing(offer.count)
             let new = Self.nodes(of: offer, count: offer.count, labels: old, pools)
-            if !new.isEmpty, try self.places(of: replaced, onto: new, in: snapshot) != nil { return offer }
+            if !new.isEmpty, try self.places(of: replaced, onto: new, in: trial) != nil { return offer }
         }
         return nil
     }
@@ -311,35 +313,32 @@ public struct ReplacementPlanner: Sendable {
 
     /// The places of all the workload's pods on the new nodes and those that stay; nil if a pod does not fit.
     ///
-    /// - Parameter new: They may be in the snapshot already.
+    /// - Parameter new: They may be in the trial already.
     package func places(
-        of workload: Workload, onto new: [NodeState], in snapshot: ClusterSnapshot
+        of workload: Workload, onto new: [NodeState], in present: Trial
     ) throws(RefusedPlan) -> [Assignment]? {
-        let (old, moving) = (Set(workload.bought.map(\.node.name)), Set(workload.pods.map(\.key)))
-        let added = Set(new.map(\.name))
+        let (added, moving) = (Set(new.map(\.name)), Set(workload.pods.map(\.key)))
+        var trial: Trial = present
+        trial.move(moving)
+        trial.remove(Set(workload.bought.map(\.node.name)))
         // The other nodes stay in the trial, because their pods may attract or repel.
-        let others = snapshot.nodes.filter { !old.contains($0.name) && !added.contains($0.name) }.map { state in
-            var node = state
-            if workload.staying[node.name] == nil, !workload.anchorNodes.contains(node.name) {
-                node.allocatable[.pods] = 0
+        trial.nodes =
+            new
+            + trial.nodes.filter { !added.contains($0.name) }.map { state in
+                var node = state
+                if workload.staying[node.name] == nil, !workload.anchorNodes.contains(node.name) {
+                    node.allocatable[.pods] = 0
+                }
+                return node
             }
-            return node
+        for (index, pod) in trial.pods.enumerated() where !workload.anchorNodes.isEmpty {
+            if moving.contains(pod.key), !pod.isAnchor { trial.pods[index].nominatedNode = new.first?.name }
         }
-        let pods = snapshot.pods.compactMap { state -> PodState? in
-            guard moving.contains(state.key) else { return state.node.map(old.contains) == false ? state : nil }
-            var pod = state
-            pod.schedulingPhase = .pending
-            pod.dropDevices()
-            if !workload.anchorNodes.isEmpty, !pod.isAnchor { pod.nominatedNode = new.first?.name }
-            return pod
-        }
-        let trial = ClusterSnapshot(
-            nodes: others + new, pods: pods, groups: snapshot.groups, topology: snapshot.topology)
-        let plan = try Planner(configuration: self.configuration).plan(trial)
-        guard plan.pending.isEmpty, plan.assignments.count == moving.count,
-            workload.anchorNodes.isEmpty || plan.assignments.contains(where: { added.contains($0.node) }),
-            snapshot.keepsPreferences(after: plan.assignments, in: trial)
+        let starts: [Assignment] = try trial.starts()
+        guard starts.count == moving.count,
+            workload.anchorNodes.isEmpty || starts.contains(where: { added.contains($0.node) }),
+            present.snapshot.keepsPreferences(after: starts, in: trial.snapshot)
         else { return nil }
-        return plan.assignments
+        return starts
     }
 }

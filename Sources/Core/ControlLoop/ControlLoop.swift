@@ -278,6 +278,7 @@ public struct ControlLoop: Sendable {
         var deadlines = self.decisions.refusals.values.map(\.untilMillis) + self.gathering.deadlines(among: self.groups)
         deadlines +=
             self.queueDeadlines + self.holds.deadlines + self.spreadWaits.deadlines + self.extenderBookings.deadlines
+        deadlines += self.launches.holdDeadlines
         if !self.cluster.launchers.isEmpty { deadlines += self.view.earlyLaunchers.values }
         deadlines += self.startTimeouts.deadlines + [self.precautions.idleHolders.nextChange].compactMap(\.self)
         if self.isLeader {

@@ -23,6 +23,7 @@ package enum LaunchClaimObject {
         ]
         if claim.minCount < claim.count { data["minCount"] = .string(String(claim.minCount)) }
         if let group = claim.group { data["group"] = .string("\(group)") }
+        if !claim.work.isEmpty { data["work"] = .string(JSONTree.array(claim.work.map(\.json)).text) }
         if let node = claim.replaces { data["replaces"] = .string(node.rawValue) }
         if !claim.template.isEmpty { data["template"] = .string(claim.template) }
         if !claim.taints.isEmpty { data["taints"] = .string(claim.taints.map(Self.text).joined(separator: ",")) }
@@ -61,6 +62,7 @@ package enum LaunchClaimObject {
             group: text("group").flatMap(Self.group), sinceMillis: since, phase: phase, machines: machines,
             version: object.revision)
         claim.minCount = min(count, text("minCount").flatMap { Int($0) } ?? count)
+        claim.work = text("work").flatMap(JSONTree.init(parsing:))?.elements.compactMap(PlannedWork.init) ?? []
         claim.lost = text("lost").map(Self.ids) ?? []
         claim.perhapsLost = text("perhapsLost").map(Self.ids) ?? []
         claim.succeeds = text("succeeds").map { MachineID($0) }

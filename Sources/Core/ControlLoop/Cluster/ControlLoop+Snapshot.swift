@@ -56,14 +56,10 @@ extension ControlLoop {
         if self.hasPools {
             facts.avoidedNodes = self.oversizedNodes.review(self.kept.changedPods, lost: facts.lostReplicas, view)
             facts.pods.formUnion(facts.avoidedNodes.keys)
-            // A pod that goes first must not pass a workload that has reserved nodes.
-            if facts.nominations.isEmpty {
-                facts.boughtNodes = view.podsAwaiting(self.kept.changedNodes.subtracting(facts.closedNodes))
-            }
-            facts.pods.formUnion(facts.boughtNodes.keys)
         }
         self.holds.review(view)
         (facts.standIns, facts.restartedGangs) = (self.holds.standIns(view), self.holds.restartedGangs)
+        if !self.launches.table.holdingTokens.isEmpty { self.addLaunchHolds(to: &facts, view) }
         facts.pods.formUnion(facts.restartedGangs.keys.flatMap(view.stayingMembers).map(\.state.key))
         facts.probation = self.precautions.probation
         facts.probation.isActive = self.health.hasProbation
@@ -72,5 +68,19 @@ extension ControlLoop {
         facts.pausedGroups = Set(self.startTimeouts.pauses(at: now).keys.flatMap(self.gangs.groups(of:)).map(\.key))
         for group in facts.pausedGroups { facts.pods.formUnion(self.cluster.members(of: group).map(\.state.key)) }
         return facts
+    }
+
+    private mutating func addLaunchHolds(to facts: inout DecidedFacts, _ view: ClusterView) {
+        let (offSpot, delayed) = (self.spotAvoidance.pods, facts.delayedPods)
+        let held: LaunchHolds = LaunchHolds(view, besides: Array(facts.standIns.values)) { state in
+            var pod: PodState = state
+            if offSpot.contains(pod.key) { pod.constraints.avoidsSpot = true }
+            if delayed.contains(pod.key), pod.node == nil { pod.schedulingPhase = .awaitingMembers }
+            return pod
+        }
+        self.launches.endHolds(of: held.endedTokens)
+        facts.boughtNodes = held.nodes
+        facts.pods.formUnion(held.nodes.keys)
+        for standIn in held.standIns { facts.standIns[standIn.key] = standIn }
     }
 }

@@ -74,7 +74,7 @@ struct DecidedFacts {
     var standIns: [PodKey: PodState] = [:]
     var restartedGangs: [PodGroupKey: Int64] = [:]
     var lostReplicas: [PodKey: Replica.Loss] = [:]
-    /// See `ClusterView.podsAwaiting`. It lasts for the one cycle in which the node has changed, and is not written to the pod.
+    /// See `LaunchHolds.nodes`.
     var boughtNodes: [PodKey: NodeName] = [:]
     /// See `OversizedNodes`.
     var avoidedNodes: [PodKey: [NodeName]] = [:]

@@ -29,6 +29,8 @@ struct ObservedState: Sendable {
     private var podsByNode: [NodeName: Set<PodKey>] = [:]
     private var podsByGroup: [PodGroupKey: Set<PodKey>] = [:]
     private var podsByService: [ServiceKey: Set<PodKey>] = [:]
+    /// The pending pods that are in no gang.
+    private var waitingByController: [ControllerKey: Set<PodKey>] = [:]
 
     /// The nominations of the pods without a node.
     private(set) var nominees: [PodKey: NodeName] = [:]
@@ -49,6 +51,10 @@ struct ObservedState: Sendable {
 
     /// The pods that are bound or pinned to the node, in no particular order.
     func pods(on node: NodeName) -> [ObservedPod] { self.podsByNode[node]?.compactMap { self.pods[$0] } ?? [] }
+
+    func waitingPods(of controller: ControllerKey) -> [ObservedPod] {
+        self.waitingByController[controller]?.compactMap { self.pods[$0] } ?? []
+    }
 
     /// The members of a leaf group, in no particular order.
     func members(of group: PodGroupKey) -> [ObservedPod] { self.podsByGroup[group]?.compactMap { self.pods[$0] } ?? [] }
@@ -115,6 +121,7 @@ struct ObservedState: Sendable {
         self.podsByNode.move(key, from: old?.state.node ?? old?.pinnedNode, to: new?.state.node ?? new?.pinnedNode)
         self.podsByGroup.move(key, from: old?.state.group, to: new?.state.group)
         self.podsByService.move(key, from: old?.replica?.service, to: new?.replica?.service)
+        self.waitingByController.move(key, from: old?.state.waitingController, to: new?.state.waitingController)
         if new?.launcher != nil {
             self.launchers.insert(key)
         } else if old?.launcher != nil {
@@ -143,6 +150,12 @@ struct ObservedState: Sendable {
     mutating func take(_ topology: Topology) { self.topology = topology }
 
     mutating func take(_ budgets: [DisruptionBudget]) { self.budgets = budgets }
+}
+
+extension PodState {
+    fileprivate var waitingController: ControllerKey? {
+        self.schedulingPhase == .pending && self.group == nil ? self.controller : nil
+    }
 }
 
 extension ObservedPod {

@@ -119,9 +119,8 @@ struct PlannedCluster {
         }
         if let group = state.group, self.unsettledGroups.contains(group) { state.isProtected = true }
         guard state.node == nil else { return state }
-        if let node = self.decided.nominations[state.key] ?? self.decided.boughtNodes[state.key] {
-            state.nominatedNode = node
-        }
+        if let node = self.decided.nominations[state.key] { state.nominatedNode = node }
+        if let node = self.decided.boughtNodes[state.key] { state.boughtNode = node }
         if self.newNodeWaits.contains(state.key) { state.queueStanding = .awaitsNewNode }
         self.moves.apply(to: &state, self.view.now)
         if self.view.configuration.isPlacedByOthers(pod) || !pod.canUseNominatedNodes { state.mayBorrow = false }

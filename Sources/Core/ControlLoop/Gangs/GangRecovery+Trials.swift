@@ -78,24 +78,26 @@ extension GangRecovery {
     ) -> [PodKey]? {
         // A gang with a reservation would reserve its nodes again, so only its own start counts.
         let reservation = plan.queueReservations.first { $0.group == gang && $0.standIn == nil }
-        let waiting = Set(
-            reservation?.places.map(\.pod) ?? plan.pending.filter { $0.reason != .aboveGuarantee }.map(\.pod))
+        let waiting = Set(reservation?.places.map(\.pod) ?? plan.pending.map(\.pod))
         guard !members.isEmpty, !waiting.isEmpty else { return nil }
-        let since = self.partialGangs.holds[gang]?.sinceMillis ?? view.now
-        let bought = reservation == nil || view.now >= since + view.configuration.joinMillis ? view.boughtNodes : []
-        if members.contains(where: { view.pods[$0]?.state.node.map(bought.contains) ?? false }) { return [] }
         let released = Set(members)
-        let pods = snapshot.pods.compactMap { state -> PodState? in
+        var trial: Trial = view.trial(after: plan, of: snapshot)
+        trial.pods = trial.pods.compactMap { state -> PodState? in
             guard released.contains(state.key) else { return state }
             guard comeBack else { return nil }
             var pod = state
             pod.startAgain()
+            pod.queueStanding = .resumes
             return pod
         }
-        let without = ClusterSnapshot(
-            nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology)
-        let again = try? Planner(configuration: view.lookingAhead).plan(without)
-        let helped = again?.assignments.map(\.pod).filter(waiting.contains) ?? []
+        guard let again = try? trial.plan() else { return nil }
+        // A head that runs alone would only return, and wait for the same guarantee.
+        let isRefused: Bool = again.pending.contains { $0.group == gang && $0.reason == .aboveGuarantee }
+        guard !isRefused || view.stayingPods(members).contains(where: \.usesDevices) else { return nil }
+        let since = self.partialGangs.holds[gang]?.sinceMillis ?? view.now
+        let bought = reservation == nil || view.now >= since + view.configuration.joinMillis ? view.boughtNodes : []
+        if members.contains(where: { view.pods[$0]?.state.node.map(bought.contains) ?? false }) { return [] }
+        let helped = again.assignments.map(\.pod).filter(waiting.contains)
         return helped.isEmpty ? nil : helped
     }
 

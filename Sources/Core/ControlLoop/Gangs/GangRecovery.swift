@@ -164,12 +164,7 @@ struct GangRecovery: Sendable {
     {
         // Pods whose placement the API server refused do not count: they may be planned repeatedly and never be bound.
         let status = GangStatus(snapshot, plan, besides: view.decisions.refusals.keys, stuck: self.pinned.stuck)
-        var incomplete = status.incompleteTopGroups.isEmpty ? [] : self.gangsToMend(status, snapshot, view)
-        if !incomplete.isEmpty {
-            // A restart does not let a gang borrow.
-            let refused: [PodGroupKey] = plan.pending.filter { $0.reason == .aboveGuarantee }.compactMap(\.group)
-            incomplete.removeAll(where: Set(refused.map(status.hierarchy.gang(of:))).contains)
-        }
+        let incomplete = status.incompleteTopGroups.isEmpty ? [] : self.gangsToMend(status, snapshot, view)
         self.partialGangs.note(incomplete, isNews: isNews, view.now)
         let incompleteGroups = Set(status.incompleteTopGroups)
         self.partialGangs.noteMinimums(of: snapshot.groups) {

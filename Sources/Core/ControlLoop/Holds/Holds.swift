@@ -5,8 +5,8 @@ import SchedulingModel
 /// The pods for which capacity is kept although they do not exist, or cannot use it yet.
 ///
 /// Each is a nominated pod or stand-in in the snapshot. The planner reserves their capacity, and the verifier checks
-/// that. Nominations, spares and new nodes follow from the cluster, so a restarted process finds them again. The rest
-/// is in the `HoldMemory`.
+/// that. Nominations, spares and the `LaunchHolds` follow from the cluster, so a restarted process finds them again.
+/// The rest is in the `HoldMemory`.
 struct Holds: Sendable {
     /// A pod that has gone or is being moved, and the node on which its successor is expected.
     private struct Successor {
@@ -38,8 +38,6 @@ struct Holds: Sendable {
     private var moveStages: [PodGroupKey: MoveStage] = [:]
     /// The moves that were recalled since the last review.
     private var recalled: Set<StandIn> = []
-    /// For the launches of gangs: until when their nodes are kept, unless machines are still expected.
-    private var launchEnds: [String: Instant] = [:]
     /// The launches that wait for the pods of the nodes that they replace.
     private var replacements: Set<String> = []
     private var restarts: [PodGroupKey: HoldMemory.Restart] = [:]
@@ -50,17 +48,13 @@ struct Holds: Sendable {
     private static let returnMillis: Int64 = 30_000
     /// Kueue's longest pause before it admits a workload again, by default, and some time for the pods.
     private static let requeueMillis: Int64 = 3_900_000
-    /// How long a gang has to take its nodes after the last one has joined.
-    private static let launchMillis: Int64 = 30_000
-    /// The same if members are displaced: the rest of a notice, and then the time for their successors.
-    private static let displacedMillis: Int64 = 240_000
     /// How long a restarted gang may have no pods, at least.
     private static let restartSeconds: Int64 = 600
     /// The most successors that are stored. They take about half of what a ConfigMap may hold.
     private static let storedLimit = 1500
 
     var deadlines: [Instant] {
-        self.successors.values.joined().map(\.end) + self.launchEnds.values.filter { $0 < .max }
+        self.successors.values.joined().map(\.end)
     }
 
     // MARK: Events
@@ -308,18 +302,9 @@ struct Holds: Sendable {
                 self.restarts[gang]?.endSeconds = view.wallSeconds + 2 * Self.restartSeconds
             }
         }
-        for launch in view.launches.busy where launch.claim.group != nil && launch.claim.expectsMachines {
-            self.launchEnds[launch.claim.token] = .max
-        }
         self.replacements.formUnion(view.launches.busy.filter { $0.claim.replaces != nil }.map(\.claim.token))
         for token in self.replacements where view.launches[token].map(view.awaitsMove) != true {
             self.replacements.remove(token)
-        }
-        for (token, end) in self.launchEnds where view.launches[token]?.claim.expectsMachines != true {
-            let awaitsSuccessors: Bool =
-                view.launches[token]?.claim.group.map { !self.displacedMembers(of: $0, view).isEmpty } ?? false
-            let millis: Int64 = awaitsSuccessors ? Self.displacedMillis : Self.launchMillis
-            self.launchEnds[token] = end > view.now ? min(end, view.now + millis) : nil
         }
     }
 
@@ -351,10 +336,6 @@ struct Holds: Sendable {
         for (standIn, successors) in self.successors {
             pods += successors.enumerated().map { $1.pod.standingIn(standIn, number: $0, on: $1.node, policy) }
         }
-        let claims = self.launchEnds.keys.sorted().compactMap { view.launches[$0]?.claim }
-        for case (let gang?, let claims) in Dictionary(grouping: claims, by: \.group) {
-            pods += self.standIns(of: gang, onNodesOf: claims, view)
-        }
         for claim in self.replacements.sorted().compactMap({ view.launches[$0]?.claim }) {
             pods += Self.standIns(onNodesOf: claim, from: pods.count, view)
         }
@@ -376,44 +357,6 @@ struct Holds: Sendable {
         }
     }
 
-    /// The members that have lost their nodes, or will soon. A Job creates a successor only after a back-off.
-    private func displacedMembers(of gang: PodGroupKey, _ view: ClusterView) -> [PodState] {
-        func isGone(_ node: NodeName) -> Bool {
-            view.nodes[node] == nil || view.interrupted.notices[node] != nil
-        }
-        let present: [PodState] = view.gangs.groups(of: gang).flatMap { view.cluster.members(of: $0.key) }.map(\.state)
-            .filter { $0.usesDevices && $0.node.map(isGone) == true && !view.outlastsNotice($0) }
-        let keys: Set<PodKey> = Set(present.map(\.key))
-        let lost: [Successor] = self.successors[StandIn(for: .gang(gang), because: .lostMember)] ?? []
-        return present + lost.filter { isGone($0.node) && !keys.contains($0.pod.key) }.map(\.pod)
-    }
-
-    /// Spreads the waiting or displaced members evenly over the machines of their launches, as far as those have nodes.
-    private func standIns(
-        of gang: PodGroupKey, onNodesOf claims: [LaunchClaim], _ view: ClusterView
-    ) -> [PodState] {
-        let named = claims.flatMap(\.machines).filter { $0.phase != .leaving }.compactMap {
-            view.cluster.nodeByMachine[$0.id]
-        }
-        let nodes = named + claims.filter { $0.phase == .launching }.flatMap(view.earlyNodes)
-        guard !nodes.isEmpty else { return [] }
-        let waiting = view.stayingMembers(of: gang).filter { $0.state.usesDevices && view.place(of: $0) == nil }
-        let displaced: [PodState] = self.displacedMembers(of: gang, view)
-        let members: [PodState] = displaced.count > waiting.count ? displaced : waiting.map(\.state)
-        let machineCount = max(nodes.count, claims.reduce(0) { $0 + $1.count })
-        let standIn = StandIn(for: .gang(gang), because: .newNodes)
-        return members.sorted { $0.key < $1.key }.enumerated().compactMap { number, pod in
-            nodes.dropFirst(number % machineCount).first.map {
-                pod.standingIn(standIn, number: number, on: $0, view.configuration.planner.queue)
-            }
-        }
-    }
-}
-
-extension LaunchClaim {
-    fileprivate var expectsMachines: Bool {
-        self.phase == .launching || self.phase == .launched && self.machines.contains { $0.phase == .expected }
-    }
 }
 
 extension PodLocations {
@@ -424,17 +367,6 @@ extension PodLocations {
 }
 
 extension ClusterView {
-    /// The nodes that have joined before the provider has named the launch's machines, as far as they look like those.
-    ///
-    /// - Complexity: O(nodes).
-    fileprivate func earlyNodes(of claim: LaunchClaim) -> [NodeName] {
-        let young = self.nodes.values.filter {
-            $0.creationSeconds > 0 && $0.creationSeconds >= claim.sinceMillis / 1000 - 5 && self.claim(of: $0) == nil
-                && self.templates.offering(of: $0)?.id == NodeOffering.ID(pool: claim.pool, key: claim.offering)
-        }
-        return Array(young.map(\.name).sorted().prefix(claim.count))
-    }
-
     /// Whether members of the gang have nodes, but fewer than its minimum.
     func isBelowMinimum(_ gang: PodGroupKey) -> Bool {
         let placed = self.stayingMembers(of: gang).filter { self.place(of: $0) != nil }.map(\.state)

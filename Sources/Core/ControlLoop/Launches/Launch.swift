@@ -23,8 +23,6 @@ struct Launch: Hashable {
     var listedMillis = Instant.min
     /// Whether pending pods would run on the launch's nodes; nil before the first cycle that includes the launch.
     var isWanted: Bool?
-    /// The pods for which each machine was bought. Only the process that bought them knows these.
-    var plannedPods: [[PodKey]] = []
     var isBlamed = false
     /// Whether the machines that have not joined yet are deleted when too few machines remain for the gang.
     var failsAsWhole = false

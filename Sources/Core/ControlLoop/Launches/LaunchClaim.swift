@@ -53,6 +53,8 @@ public struct LaunchClaim: Hashable, Sendable {
     public var minCount: Int
     /// The gang that the nodes are for; nil for single pods.
     public var group: PodGroupKey?
+    /// What the machines were bought for. Empty if no work waited for them, and in the claims of earlier releases.
+    package var work: [PlannedWork] = []
     /// When the wait for the machines to join began, in milliseconds since 1970.
     public var sinceMillis: Int64
     public var phase: Phase
@@ -143,6 +145,7 @@ public struct LaunchClaim: Hashable, Sendable {
         merged.unrelatedMachines = self.unrelatedMachines ?? other.unrelatedMachines
         merged.endMillis = self.endMillis ?? other.endMillis
         if merged.taints.isEmpty { merged.taints = other.taints }
+        if merged.work.isEmpty { merged.work = other.work }
         for machine in other.machines where !gone.contains(machine.id) {
             let known = self.machines.first { $0.id == machine.id }?.phase ?? machine.phase
             merged.set(machine.id, to: max(known, machine.phase))

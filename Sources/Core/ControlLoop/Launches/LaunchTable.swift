@@ -7,6 +7,8 @@ struct LaunchTable: Sendable {
     private var tokenByMachine: [MachineID: String] = [:]
     /// Launches that have changed, or whose nodes have changed, since they were last found to have nothing to do.
     private(set) var busyTokens: Set<String> = []
+    /// Launches that may still keep nodes for their work. See `LaunchHolds`.
+    private(set) var holdingTokens: Set<String> = []
     /// The number of machines of each offering and launch price that has any.
     private(set) var machineCounts: [PricedOffering: Int] = [:]
     /// The known ends of machines, in seconds since 1970. It is written only if an end changes, so that comparing it
@@ -27,6 +29,11 @@ struct LaunchTable: Sendable {
             self.count(self.byToken[token]?.claim, by: -1)
             self.count(newValue?.claim, by: 1)
             self.noteEnds(of: newValue?.claim, replacing: self.byToken[token]?.claim)
+            if let claim = newValue?.claim, claim.group != nil || !claim.work.isEmpty {
+                if self.byToken[token] == nil { self.holdingTokens.insert(token) }
+            } else {
+                self.holdingTokens.remove(token)
+            }
             self.byToken[token] = newValue
             if newValue == nil { self.busyTokens.remove(token) } else { self.busyTokens.insert(token) }
             let machines = newValue?.claim.machines ?? []
@@ -58,6 +65,8 @@ struct LaunchTable: Sendable {
     }
 
     func token(of machine: MachineID) -> String? { self.tokenByMachine[machine] }
+
+    mutating func endHolds(of tokens: [String]) { self.holdingTokens.subtract(tokens) }
 
     mutating func wake(_ machine: MachineID) {
         if let token = self.tokenByMachine[machine] { self.busyTokens.insert(token) }

@@ -71,13 +71,14 @@ struct NodeLaunches: Sendable {
     mutating func buy(
         _ count: Int, _ offering: OfferingKey, of pool: String, for group: PodGroupKey? = nil, minCount: Int = 1,
         replacing node: NodeName? = nil, needsEFA: Bool = false, labels: [String: String] = [:],
-        plannedPods: [[PodKey]] = [], _ view: PoolView
+        work: [PlannedWork] = [], _ view: PoolView
     ) {
         var claim = LaunchClaim(
             token: self.nextToken(), pool: pool, offering: offering, count: count, group: group,
             sinceMillis: self.configuration.wallTime(at: view.now).millis)
         claim.minCount = minCount
         claim.replaces = node
+        claim.work = work
         claim.labels = view.templates.pool(named: pool)?.chosenLabels(in: labels) ?? [:]
         claim.needsEFA = needsEFA && view.templates.pool(named: pool)?.attachesEFAOnRequest ?? false
         claim.awaitsGPUs =
@@ -90,7 +91,6 @@ struct NodeLaunches: Sendable {
         if view.replacesLostMachines(pool) { claim.unrelatedMachines = self.unclaimed.unrelated[pool] }
         self.table[claim.token] = Launch(claim, view.now)
         self.table[claim.token]?.failsAsWhole = view.failsAsWhole(claim)
-        self.table[claim.token]?.plannedPods = plannedPods
         self.note(claim.token, isWanted: true)
     }
 
@@ -102,6 +102,11 @@ struct NodeLaunches: Sendable {
     /// Records whether the launch is still needed. An unneeded launch is dropped if the provider has not been called
     /// yet.
     mutating func note(_ token: String, isWanted: Bool) { self.table[token]?.isWanted = isWanted }
+
+    mutating func endHolds(of tokens: [String]) { self.table.endHolds(of: tokens) }
+
+    /// When the launches that keep nodes for their work are late.
+    var holdDeadlines: [Instant] { self.table.holdingTokens.compactMap { self.table[$0].map(self.joinDeadline) } }
 
     /// Marks the machine for deletion. `ClusterView.deletions(in:)` decides when it is deleted.
     mutating func delete(_ machine: MachineID, of token: String) {

@@ -8,7 +8,7 @@ extension Purchasing {
     ///
     /// - Parameter ahead: The plan that leaves the purchase's pods pending.
     static func leastNodeCount(of purchase: Purchase, _ ahead: Plan, _ view: ClusterView) -> Int {
-        guard let gang = purchase.group else { return 1 }
+        guard let gang = purchase.group, !purchase.isUsefulInPart else { return 1 }
         let members = purchase.pods.filter { view.pods[$0]?.state.group == gang }
         // A gang with subgroups starts as a whole, so it needs all the nodes.
         guard let group = view.groups[gang], members.count == purchase.pods.count, !members.isEmpty else {
@@ -39,9 +39,9 @@ extension Purchasing {
                 continue
             }
             let future = FutureCluster(view, plan, snapshot, moving: gang)
-            let ahead = try Planner(configuration: planner.configuration).plan(future.snapshot)
+            let ahead = try future.trial.plan()
             let moved = try planner.plan(
-                future.snapshot, leaving: ahead,
+                future.trial, leaving: ahead,
                 pools: view.countedPools.blocking(view.launches.backoff.blocked(atSeconds: view.now.seconds)),
                 atSeconds: view.wallSeconds)
             if moved.unserved.count < purchases.unserved.count, keys.isDisjoint(with: moved.unserved.map(\.pod)) {

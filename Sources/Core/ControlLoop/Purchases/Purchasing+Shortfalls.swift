@@ -57,8 +57,9 @@ extension Purchasing {
     private func reasons(
         against pod: PodState, on node: NodeState, _ view: ClusterView
     ) throws(RefusedPlan) -> [RejectionReason] {
-        let plan = try Planner(configuration: view.lookingAhead).plan(
-            ClusterSnapshot(nodes: [node], pods: [pod], topology: view.topology))
+        // The question is only whether it fits, so no rule of the queue applies.
+        let alone: ClusterSnapshot = ClusterSnapshot(nodes: [node], pods: [pod], topology: view.topology)
+        let plan = try Trial(alone, PlannerConfiguration(), atSeconds: view.wallSeconds).plan()
         return plan.pending.first?.evidence.bestNodeReasons ?? []
     }
 }

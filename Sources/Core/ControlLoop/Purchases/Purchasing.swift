@@ -71,8 +71,7 @@ struct Purchasing: Sendable {
         _ outlook: Outlook, _ present: (plan: Plan, snapshot: ClusterSnapshot), _ view: ClusterView
     ) throws(RefusedPlan) -> (purchases: PurchasePlan, proposals: [Proposal]) {
         var proposals: [Proposal] = []
-        var purchases = try self.bestPurchases(
-            for: outlook.plan, outlook.future.keepingSteadyNodes(of: outlook.plan), view)
+        var purchases = try self.bestPurchases(for: outlook.plan, outlook.future, view)
         if let (gang, moved) = try Self.move(insteadOf: purchases, present.plan, present.snapshot, view) {
             proposals.append(.moveGang(gang))
             purchases = moved
@@ -90,7 +89,7 @@ struct Purchasing: Sendable {
     }
 
     static func planner(for pending: [PendingPod], _ view: ClusterView) -> CapacityPlanner {
-        var planner = CapacityPlanner(interruptions: view.configuration.interruptions, configuration: view.lookingAhead)
+        var planner = CapacityPlanner(interruptions: view.configuration.interruptions)
         planner.sparesAccelerators = true
         planner.seenByAutoscaler = view.podsSeenByAutoscaler(among: pending)
         if view.templates.pools.contains(where: { !$0.spendLimits.isEmpty }) {
@@ -217,7 +216,8 @@ struct Purchasing: Sendable {
         var purchases = PurchasePlan()
         for _ in 0..<Self.vainRounds {
             let useless = self.uselessOfferings(ahead, future.snapshot)
-            let others = useless.isEmpty ? future.snapshot : future.snapshot.without(Set(useless.keys))
+            var others: Trial = future.trial
+            others.withheld = Set(useless.keys)
             purchases = try planner.plan(
                 others, leaving: ahead, pools: view.countedPools.blocking(blocked),
                 atSeconds: view.wallSeconds)
@@ -225,7 +225,7 @@ struct Purchasing: Sendable {
                 // Nothing can be bought for the other pods, so these pods may use all remaining offerings.
                 let closed = useless.values.reduce(into: blocked) { $0.formUnion($1) }
                 purchases = try planner.plan(
-                    future.snapshot, leaving: ahead, pools: view.countedPools.blocking(closed),
+                    future.trial, leaving: ahead, pools: view.countedPools.blocking(closed),
                     atSeconds: view.wallSeconds)
             }
             guard try self.noteVain(purchases, future, ahead, view) else { return purchases }
@@ -266,16 +266,13 @@ struct Purchasing: Sendable {
         for purchase in purchases.purchases where !purchase.pods.isEmpty {
             let unused = self.unusedNodes(like: purchase, future, ahead, view)
             guard let shown = unused.keys.min() else { continue }
-            var nodes = Dictionary(future.snapshot.nodes.map { ($0.name, $0) }) { $1 }
-            for (name, token) in unused {
-                nodes[name] = view.launches[token].flatMap { view.templates.declaredNode(of: $0.claim, as: name) }
-            }
             // Leave out the DaemonSet and static pods of these nodes, because those pods may be using up the capacity.
-            let others = future.snapshot.pods.filter { pod in pod.node.map { unused[$0] == nil } ?? true }
-            let hoped = ClusterSnapshot(
-                nodes: Array(nodes.values), pods: others, groups: future.snapshot.groups,
-                topology: future.snapshot.topology)
-            let placed = Set(try Planner(configuration: view.lookingAhead).plan(hoped).assignments.map(\.pod))
+            var hoped: Trial = future.trial
+            hoped.remove(Set(unused.keys))
+            hoped.nodes += unused.compactMap { name, token in
+                view.launches[token].flatMap { view.templates.declaredNode(of: $0.claim, as: name) }
+            }
+            let placed = Set(try hoped.starts().map(\.pod))
             let served = purchase.pods.filter(placed.contains)
             guard !served.isEmpty else { continue }
             let pods = served.compactMap { future.snapshot.podIndex(of: $0).map { future.snapshot.pods[$0] } }
@@ -317,13 +314,5 @@ struct Purchasing: Sendable {
         let used = Set(ahead.assignments.map(\.node))
             .union(future.snapshot.pods.filter { !$0.isDaemonOrStaticPod }.compactMap(\.node))
         return unused.filter { !used.contains($0.key) }
-    }
-}
-
-extension ClusterSnapshot {
-    fileprivate func without(_ keys: Set<PodKey>) -> ClusterSnapshot {
-        ClusterSnapshot(
-            nodes: self.nodes, pods: self.pods.filter { !keys.contains($0.key) }, groups: self.groups,
-            topology: self.topology, budgets: self.budgets)
     }
 }

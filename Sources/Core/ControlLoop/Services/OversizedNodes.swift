@@ -113,3 +113,16 @@ struct OversizedNodes: Sendable {
         }
     }
 }
+
+extension PodState {
+    func avoiding(_ nodes: [NodeName]) -> PodState {
+        guard !nodes.isEmpty else { return self }
+        var pod = self
+        let others = LabelRequirement(key: "", .isNotIn(.init(nodes.map(\.rawValue))))
+        let terms = self.constraints.requiredNodeAffinity?.terms.map {
+            NodeSelectorTerm(labels: $0.labels, fields: $0.fields + [others])
+        }
+        pod.constraints.requiredNodeAffinity = NodeSelector(terms ?? [NodeSelectorTerm(fields: [others])])
+        return pod
+    }
+}

@@ -25,7 +25,8 @@ extension ControlLoop {
             self.outbox.requestCycle()
         }
         let plan: Plan = view.correctingReasons(
-            OversizedNodes.explaining(analysis.outcome.plan, avoided), pauses: self.startTimeouts.pauses(at: now),
+            OversizedNodes.explaining(capacity.explaining(analysis.outcome.plan), avoided),
+            pauses: self.startTimeouts.pauses(at: now),
             restarted: restarted,
             partialGangs: self.partialGangs)
         self.published = analysis.published(
@@ -79,10 +80,11 @@ extension ControlLoop {
     mutating func accept(_ proposal: Proposal) {
         switch proposal {
         case .buy(let purchase, let minCount):
+            let work: [PlannedWork] = self.view.plannedWork(of: purchase)
             self.launches.buy(
                 purchase.nodeCount, purchase.offering, of: purchase.pool, for: purchase.group, minCount: minCount,
                 needsEFA: purchase.pods.contains { self.pods[$0]?.state.needsEFA ?? false }, labels: purchase.labels,
-                plannedPods: purchase.podsByNode,
+                work: work,
                 self.poolView)
         case .buyReplacement(let node, let offering, let count):
             self.launches.buy(

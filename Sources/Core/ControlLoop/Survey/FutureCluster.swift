@@ -1,9 +1,12 @@
 import CapacityPlanner
-package import SchedulingModel
+import SchedulingCycle
+import SchedulingModel
 
 /// The cluster as it will be when the bought nodes have joined and the interrupted nodes are gone.
 struct FutureCluster {
-    private(set) var snapshot: ClusterSnapshot
+    let trial: Trial
+    /// The trial's cluster.
+    let snapshot: ClusterSnapshot
     /// The launch token of each bought node that has not joined or is still starting. A node that does not exist yet
     /// has a placeholder name.
     private(set) var tokens: [NodeName: String] = [:]
@@ -42,7 +45,7 @@ struct FutureCluster {
             if let token = node.token { self.tokens[name] = token }
         }
         for launch in view.launches.all {
-            for name in Self.missingNames(launch, view) {
+            for name in view.placeholders(of: launch) {
                 guard
                     let node = view.templates.pool(named: launch.claim.pool)?.expectedNode(
                         launch.claim.offering, as: name, launch: launch.claim.token, labels: launch.claim.labels)
@@ -56,71 +59,36 @@ struct FutureCluster {
         // The nodes of a replacement are kept for the pods that it was bought for.
         let kept = Set(view.launches.all.filter(view.awaitsMove).map(\.claim.token))
         for (name, token) in self.tokens where kept.contains(token) { nodes[name]?.allocatable[.pods] = 0 }
-        var pods = Self.later(plan, snapshot, taken: taken, staying: staying, moving: moving, view).filter {
+        var trial: Trial = view.trial(
+            after: plan, of: snapshot, slowNodes: Set(staying.compactMap { view.pods[$0]?.state.node }))
+        var pods = Self.later(trial.pods, plan, snapshot, staying: staying, moving: moving, view).filter {
             !moved.contains($0.key) && !($0.node == nil && view.pods[$0.key].map(view.isLeftToAutoscaler) ?? false)
         }
         for index in pods.indices where anchors.contains(pods[index].key) && pods[index].node != nil {
             let (present, successor) = pods[index].movingOffSpot
-            pods[index] = successor.avoiding(plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.nodes))
+            pods[index] = successor
             pods.append(present)
         }
-        self.snapshot = ClusterSnapshot(
-            nodes: Array(nodes.values), pods: pods, groups: snapshot.groups, topology: snapshot.topology)
+        (trial.nodes, trial.pods) = (Array(nodes.values), Self.holding(nodes, for: pods, view))
+        self.snapshot = trial.snapshot
+        // Sorted, they make each later plan quicker.
+        (trial.nodes, trial.pods) = (self.snapshot.nodes, self.snapshot.pods)
+        self.trial = trial
     }
 
-    /// The snapshot in which each pod first tries the node that was bought for it; nil if no such pod is pending.
-    func followingPurchases(_ view: ClusterView) -> ClusterSnapshot? {
-        var (pods, isChanged) = (self.snapshot.pods, false)
-        for (token, nodes) in Dictionary(grouping: self.tokens.keys, by: { self.tokens[$0] ?? "" }).sorted(by: {
-            $0.key < $1.key
-        }) {
-            let lots = (view.launches[token]?.plannedPods ?? []).map { keys in
-                keys.compactMap(self.snapshot.podIndex).filter { self.snapshot.pods[$0].node == nil }
-            }
-            for (node, lot) in zip(nodes.sorted(), lots.filter { !$0.isEmpty }) {
-                for pod in lot { pods[pod].nominatedNode = node }
-                isChanged = true
+    /// The pods with the `LaunchHolds` on all future nodes, in place of those on the present ones.
+    private static func holding(
+        _ nodes: [NodeName: NodeState], for present: [PodState], _ view: ClusterView
+    ) -> [PodState] {
+        guard !view.launches.table.holdingTokens.isEmpty else { return present }
+        var pods: [PodState] = present.filter { $0.standIn?.cause != .newNodes }
+        let held: LaunchHolds = LaunchHolds(view, futureNodes: nodes, pods: pods)
+        for index in pods.indices where pods[index].node == nil {
+            if case let node = held.nodes[pods[index].key], pods[index].boughtNode != node {
+                pods[index].boughtNode = node
             }
         }
-        guard isChanged else { return nil }
-        // A gang chooses its nodes freely. If it went first, it could take the only one that is not spot.
-        if pods.contains(where: {
-            $0.node == nil && $0.group == nil && $0.nominatedNode != nil && $0.constraints.avoidsSpot
-        }) {
-            for pod in pods.indices where pods[pod].group != nil { pods[pod] = self.snapshot.pods[pod] }
-        }
-        return ClusterSnapshot(
-            nodes: self.snapshot.nodes, pods: pods, groups: self.snapshot.groups, topology: self.snapshot.topology)
-    }
-
-    /// The cluster in which the single pods that must avoid spot go first, to the coming nodes that the plan gives them. A
-    /// gang would otherwise count on such a node, and a second one would be bought on demand.
-    func keepingSteadyNodes(of plan: Plan) -> FutureCluster {
-        var changes: SnapshotChanges = SnapshotChanges()
-        for place in plan.assignments where self.tokens[place.node] != nil {
-            guard var pod = self.snapshot.podIndex(of: place.pod).map({ self.snapshot.pods[$0] }), pod.group == nil,
-                pod.constraints.avoidsSpot
-            else { continue }
-            pod.nominatedNode = place.node
-            changes.pods.append(pod)
-        }
-        var future: FutureCluster = self
-        if !changes.isEmpty { future.snapshot.apply(changes) }
-        return future
-    }
-
-    /// A placeholder node name for each machine that has no node yet.
-    private static func missingNames(_ launch: Launch, _ view: ClusterView) -> [NodeName] {
-        let missing =
-            switch launch.claim.phase {
-            case .launching: Array(0..<launch.claim.count)
-            case .launched:
-                launch.claim.machines(.expected).enumerated().filter {
-                    view.cluster.node(of: $0.element) == nil && !view.interrupted.isDoomed($0.element, view)
-                }.map(\.offset)
-            case .closing: [Int]()
-            }
-        return missing.map { NodeName("(launch \(launch.claim.token) \($0))") }
+        return pods + held.standIns
     }
 
     /// If the pool launches machines into one topology domain, gives the launch's expected nodes the domain of a node
@@ -149,23 +117,20 @@ struct FutureCluster {
         }
     }
 
-    /// The pods as they will be once the bought nodes have joined. In addition to the changes that `pods` makes:
+    /// The pods as they will be once the bought nodes have joined.
+    /// - Pods on interrupted nodes are pending again.
     /// - Terminating pods are gone, unless they are overdue or take longer to terminate than a new machine takes to
     ///   boot.
     /// - If a gang moves off an interrupted node, all its members are pending again, even newly placed ones.
     /// - Displaced pods are left out if no controller recreates them, and so are pods that stay during a repair.
-    /// - Pods that wait because of a reservation cannot use its nodes. Otherwise they would seem to need no new node.
     private static func later(
-        _ plan: Plan, _ snapshot: ClusterSnapshot, taken: Set<NodeName>, staying: Set<PodKey>, moving: Set<PodGroupKey>,
+        _ pods: [PodState], _ plan: Plan, _ snapshot: ClusterSnapshot, staying: Set<PodKey>, moving: Set<PodGroupKey>,
         _ view: ClusterView
     ) -> [PodState] {
+        let taken: Set<NodeName> = Set(view.interrupted.notices.keys)
         let hierarchy = GroupHierarchy(snapshot.groups)
         let lost = Set(snapshot.pods.filter { $0.node.map(taken.contains) ?? false }.map(\.key))
         let victims = Set(plan.preemptions.flatMap(\.victims))
-        let aboveGuarantee = Set(plan.pending.filter { $0.reason == .aboveGuarantee }.map(\.pod))
-        let occupied = Set(staying.compactMap { view.pods[$0]?.state.node })
-        let blocked = Set(plan.pending.filter { $0.reason == .nodesReserved }.map(\.pod))
-        let reserved = plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.nodes)
         let leavingSpot =
             lost.isEmpty
             ? []
@@ -173,12 +138,17 @@ struct FutureCluster {
                 among: snapshot.pods.filter {
                     lost.contains($0.key) || hierarchy.gang(of: $0).map(moving.contains) == true
                 })
-        return Self.pods(plan, snapshot, taken: taken, occupied: occupied).compactMap { state in
-            if blocked.contains(state.key), state.node == nil { return state.avoiding(reserved) }
+        return pods.compactMap { planned in
+            var state: PodState = planned
+            if state.node.map(taken.contains) == true {
+                if state.isTerminating || state.isDaemonOrStaticPod { return nil }
+                state.schedulingPhase = .pending
+                state.dropDevices()
+            }
             if state.node != nil, state.isTerminating, !state.isTerminationOverdue, !staying.contains(state.key) {
                 return nil
             }
-            if victims.contains(state.key) || aboveGuarantee.contains(state.key) { return nil }
+            if victims.contains(state.key) { return nil }
             let isMoving =
                 state.node != nil && !state.isDaemonOrStaticPod
                 && (hierarchy.gang(of: state).map(moving.contains) ?? false)
@@ -194,32 +164,6 @@ struct FutureCluster {
         }
     }
 
-    /// The pods after the plan: assigned pods are on their nodes, and preempting pods on the nodes reserved for them.
-    /// Pods on interrupted nodes are pending again.
-    ///
-    /// - Parameter occupied: Nodes whose reservations are ignored, because the capacity there may not become free in
-    ///   time.
-    static func pods(
-        _ plan: Plan, _ snapshot: ClusterSnapshot, taken: Set<NodeName>, occupied: Set<NodeName> = []
-    ) -> [PodState] {
-        let places = Dictionary(plan.assignments.map { ($0.pod, $0) }) { $1 }
-        let reservations = plan.clearedPlaces.filter { !occupied.contains($0.node) }
-        let nodeByPod = Dictionary(reservations.map { ($0.pod, $0.node) }) { $1 }
-        return snapshot.pods.compactMap { state in
-            var pod = state
-            if let node = nodeByPod[pod.key] { pod.schedulingPhase = .bound(node) }
-            if let place = places[pod.key] {
-                pod.schedulingPhase = .bound(place.node)
-                pod.holdDevices(of: place)
-                if let rank = place.rank { pod.rank = rank }
-            }
-            guard let node = pod.node, taken.contains(node) else { return pod }
-            if pod.isTerminating || pod.isDaemonOrStaticPod { return nil }
-            pod.schedulingPhase = .pending
-            pod.dropDevices()
-            return pod
-        }
-    }
 }
 
 extension NodeState {
@@ -231,17 +175,6 @@ extension NodeState {
 }
 
 extension PodState {
-    package func avoiding(_ nodes: [NodeName]) -> PodState {
-        guard !nodes.isEmpty else { return self }
-        var pod = self
-        let others = LabelRequirement(key: "", .isNotIn(.init(nodes.map(\.rawValue))))
-        let terms = self.constraints.requiredNodeAffinity?.terms.map {
-            NodeSelectorTerm(labels: $0.labels, fields: $0.fields + [others])
-        }
-        pod.constraints.requiredNodeAffinity = NodeSelector(terms ?? [NodeSelectorTerm(fields: [others])])
-        return pod
-    }
-
     /// A pod that keeps the present capacity until the move, and the successor, which yields to all pods that really wait.
     fileprivate var movingOffSpot: (present: PodState, successor: PodState) {
         var (present, successor) = (PodDemand(self).podAlone, self)
@@ -249,6 +182,8 @@ extension PodState {
         (present.schedulingPhase, present.knownDevices, present.claimedDevices) = (
             self.schedulingPhase, self.knownDevices, self.claimedDevices
         )
+        // Only one of the two counts towards the owner's share.
+        present.cardThousandths = 0
         successor.startAgain()
         (successor.constraints.avoidsSpot, successor.priority) = (true, .min)
         return (present, successor)

@@ -14,18 +14,12 @@ struct Outlook {
     init(
         _ present: Plan, _ snapshot: ClusterSnapshot, movingOffSpot anchors: Set<PodKey> = [], _ view: ClusterView
     ) throws(RefusedPlan) {
-        let planner = Planner(configuration: view.lookingAhead)
         var future = FutureCluster(view, present, snapshot, movingOffSpot: anchors)
-        var plan = future.snapshot.pods.contains { $0.node == nil } ? try planner.plan(future.snapshot) : Plan()
+        var plan = future.snapshot.pods.contains { $0.node == nil } ? try future.trial.plan() : Plan()
         if !plan.pending.isEmpty, !view.scaleDowns.emptying.isEmpty {
             let open = FutureCluster(view, present, snapshot, opensEmptying: true, movingOffSpot: anchors)
-            let better = try planner.plan(open.snapshot)
+            let better = try open.trial.plan()
             if better.pending.count < plan.pending.count { (future, plan) = (open, better) }
-        }
-        // The planner may pack the bought nodes worse than their purchase did. A further node would then be bought.
-        if !plan.pending.isEmpty, let guided = future.followingPurchases(view) {
-            let better = try planner.plan(guided)
-            if better.pending.count < plan.pending.count { plan = better }
         }
         self.future = future
         self.plan = plan
@@ -52,6 +46,8 @@ struct Outlook {
     /// Which pods wait for which new nodes, with these purchases.
     func decision(_ purchases: PurchasePlan?, _ view: ClusterView) -> CapacityDecision {
         var decision = CapacityDecision(purchases: purchases)
+        decision.aboveGuarantee =
+            self.plan.pending.filter { $0.reason == .aboveGuarantee } + (purchases?.aboveGuarantee ?? [])
         for assignment in self.plan.assignments {
             if self.future.starting[assignment.node] != nil { decision.startingNodes[assignment.pod] = assignment.node }
             guard let token = self.future.tokens[assignment.node] else { continue }

@@ -44,15 +44,17 @@ final class ClusterView: PodLocations, Sendable {
     /// The time in seconds since 1970.
     var wallSeconds: Int64 { self.configuration.wallTime(at: self.now).seconds }
 
-    /// The planner's configuration for finding the pods that would still be pending: no preemption, and no extra
-    /// searches.
-    var lookingAhead: PlannerConfiguration {
-        var configuration = self.configuration.planner
-        configuration.preempts = false
-        configuration.searchesFixes = false
-        configuration.provesBound = false
-        configuration.refillLimit = 0
-        return configuration
+    /// The cluster once the real plan is carried out, to ask what would start if it changed.
+    func trial(after plan: Plan, of snapshot: ClusterSnapshot, slowNodes: Set<NodeName> = []) -> Trial {
+        var configuration: PlannerConfiguration = self.configuration.planner
+        (configuration.foreignPods, configuration.buyableDevices) = (self.foreignPods, self.cluster.buyableDevices)
+        // No guarantee holds back the successor of a pod that kube-scheduler has placed.
+        if !configuration.queue.guarantees.isEmpty {
+            configuration.foreignPods.formUnion(
+                self.pods.values.filter { $0.state.node != nil && !$0.wasPlacedByUs && !$0.mayReserve }.map(\.state.key)
+            )
+        }
+        return Trial(after: plan, of: snapshot, configuration, atSeconds: self.wallSeconds, slowNodes: slowNodes)
     }
 
     /// Nodes that must get no new pods because they are interrupted or being scaled down. The watch may not show their
@@ -97,6 +99,20 @@ final class ClusterView: PodLocations, Sendable {
     /// scale them down.
     var boughtNodes: Set<NodeName> {
         Set(self.launches.all.flatMap(\.claim.machines).compactMap { self.cluster.nodeByMachine[$0.id] })
+    }
+
+    /// A name for each machine of the launch that has no node yet.
+    func placeholders(of launch: Launch) -> [NodeName] {
+        let missing: [Int] =
+            switch launch.claim.phase {
+            case .launching: Array(0..<launch.claim.count)
+            case .launched:
+                launch.claim.machines(.expected).enumerated().filter {
+                    self.cluster.node(of: $0.element) == nil && !self.interrupted.isDoomed($0.element, self)
+                }.map(\.offset)
+            case .closing: []
+            }
+        return missing.map { NodeName("(launch \(launch.claim.token) \($0))") }
     }
 
     var emptyBoughtNodes: Set<NodeName> { self.boughtNodes.subtracting(self.nodesInUse()) }

@@ -51,7 +51,7 @@ extension ControlLoop: PodLocations {
 
     /// The planner's configuration for finding the pods that would still be pending: no preemption, and no extra
     /// searches.
-    public var lookingAhead: PlannerConfiguration { self.view.lookingAhead }
+    public var lookingAhead: PlannerConfiguration { self.configuration.planner.forTrials }
 
     /// Whether a notice may be deleted from the cloud's queue: Berth has acted on the notice, has recorded it as a
     /// taint on the node, or has found that it concerns no node of this cluster.

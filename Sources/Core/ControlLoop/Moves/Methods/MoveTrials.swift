@@ -5,6 +5,7 @@ import SchedulingModel
 /// Tries whether the pods of a node fit elsewhere, once the present plan has been carried out.
 struct MoveTrials {
     private let view: ClusterView
+    private let trial: Trial
     private let snapshot: ClusterSnapshot
     private let limits: ConsolidationPlanner.Limits
     private var planner: ConsolidationPlanner
@@ -12,9 +13,10 @@ struct MoveTrials {
     /// - Parameter reserved: Nodes that get no further pods.
     init(_ plan: Plan, _ snapshot: ClusterSnapshot, closing reserved: Set<NodeName>, _ view: ClusterView) {
         self.view = view
-        self.snapshot = Self.settled(plan, snapshot, closing: reserved, view)
+        self.trial = Self.settled(plan, snapshot, closing: reserved, view)
+        self.snapshot = self.trial.snapshot
         self.limits = Self.limits(self.snapshot, view)
-        self.planner = ConsolidationPlanner(configuration: view.lookingAhead)
+        self.planner = ConsolidationPlanner()
         self.planner.lostWorkHours = view.configuration.interruptions.lostWorkHours
         self.planner.restartHours = view.configuration.interruptions.restartHours
         // The planner counts the pools' budgets itself.
@@ -81,7 +83,7 @@ struct MoveTrials {
         _ pools: [NodePool]
     ) throws(RefusedPlan) -> ConsolidationPlanner.ScaleDown? {
         try self.planner.plan(
-            self.snapshot, owned: [node], pools: pools, limits: limits, atSeconds: self.view.wallSeconds
+            self.trial, owned: [node], pools: pools, limits: limits, atSeconds: self.view.wallSeconds
         ).first
     }
 
@@ -105,19 +107,20 @@ struct MoveTrials {
     /// count as free to go elsewhere, because re-created pods will not have the pin.
     static func settled(
         _ plan: Plan, _ snapshot: ClusterSnapshot, closing reserved: Set<NodeName>, _ view: ClusterView
-    ) -> ClusterSnapshot {
+    ) -> Trial {
         let leavingSpot = view.podsLeavingSpot(among: snapshot.pods)
-        let pods = FutureCluster.pods(plan, snapshot, taken: []).map { state in
+        var trial: Trial = view.trial(after: plan, of: snapshot)
+        trial.pods = trial.pods.map { state in
             var pod = state
             if state.node != nil, view.pods[state.key]?.isPinnedByUs == true { pod.dropPin() }
             if leavingSpot.contains(pod.key) { pod.constraints.avoidsSpot = true }
             return pod
         }
-        let nodes = snapshot.nodes.map { state in
+        trial.nodes = snapshot.nodes.map { state in
             var node = state
             if reserved.contains(node.name) { node.taints.append(.scaleDown) }
             return node
         }
-        return ClusterSnapshot(nodes: nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology)
+        return trial
     }
 }

@@ -65,10 +65,9 @@ struct Replacements: Sendable {
             MoveCandidates(view).obstacle(to: workload.pods, for: workload.purpose, leaving: workload.nodes) == nil
         else { return nil }
         workload.anchorNodes = trials.anchorNodes(for: workload) ?? []
-        guard
-            let places = try trials.planner.places(
-                of: workload, onto: new.compactMap(trials.node), in: trials.settled())
-        else {
+        var trial: Trial = trials.settled()
+        trial.openForMove(Set(new + workload.staying.keys))
+        guard let places = try trials.planner.places(of: workload, onto: new.compactMap(trials.node), in: trial) else {
             // The nodes are not as expected, and the next ones would not be either. Only capacity for anchors may return soon.
             self.pauseEnds[workload.bought[0].node.name] =
                 view.now + (workload.anchorNodes.isEmpty ? view.configuration.restMillis : Self.pauseMillis)
@@ -224,7 +223,7 @@ struct Replacements: Sendable {
         let plan: Plan
         let snapshot: ClusterSnapshot
         let view: ClusterView
-        var kept: ClusterSnapshot?
+        var kept: Trial?
         lazy var anchors: Set<PodKey> = self.view.anchors
 
         /// The other nodes with anchors, on which those of the workload may gather. Nil if it has none.
@@ -237,15 +236,14 @@ struct Replacements: Sendable {
         /// Whether the work could leave its accelerators for nodes without any. Its node is then emptied, not replaced.
         mutating func fitsWithoutAccelerators(_ workload: ReplacementPlanner.Workload) throws(RefusedPlan) -> Bool {
             guard !workload.pods.contains(where: \.justifiesAccelerators) else { return false }
-            let snapshot = self.settled()
-            let plain = snapshot.nodes.filter { $0.devicePools.isEmpty && $0.claimableDevices == nil }
+            let trial: Trial = self.settled()
+            let plain = trial.nodes.filter { $0.devicePools.isEmpty && $0.claimableDevices == nil }
             guard !plain.contains(where: { workload.nodes.contains($0.name) }) else { return false }
-            return try self.planner.places(of: workload, onto: plain, in: snapshot) != nil
+            return try self.planner.places(of: workload, onto: plain, in: trial) != nil
         }
 
         var planner: ReplacementPlanner {
-            ReplacementPlanner(
-                interruptions: self.view.configuration.interruptions, configuration: self.view.lookingAhead)
+            ReplacementPlanner(interruptions: self.view.configuration.interruptions)
         }
 
         func node(_ name: NodeName) -> NodeState? { self.snapshot.nodeIndex(of: name).map { self.snapshot.nodes[$0] } }
@@ -254,7 +252,7 @@ struct Replacements: Sendable {
             self.snapshot.podIndex(of: pod.key).map { self.snapshot.pods[$0] } ?? pod
         }
 
-        mutating func settled() -> ClusterSnapshot {
+        mutating func settled() -> Trial {
             let settled = self.kept ?? MoveTrials.settled(self.plan, self.snapshot, closing: [], self.view)
             self.kept = settled
             return settled

@@ -1,0 +1,193 @@
+import CapacityPlanner
+import SchedulingModel
+
+/// Matches the `PlannedWork` of launches with their machines, and with the pods that need nodes now.
+///
+/// The machines of a launch are alike, so the first that is usable gets the first work. A pod gets one place at most,
+/// in the newest launch that has one for it. A machine whose work no longer waits is free.
+struct LaunchMatching {
+    struct Place {
+        let pod: PodState
+        let workload: StandIn.Workload
+        let node: NodeName
+        /// Whether the node cannot run the pod yet.
+        let isComing: Bool
+    }
+
+    private struct Slot {
+        /// The earlier stages get their work first.
+        enum Stage: Comparable { case complete, incomplete, starting, missing }
+
+        let node: NodeName
+        let stage: Stage
+        var isSpot: Bool = false
+    }
+
+    private typealias Counts = [PlannedWork.Kind: Int]
+
+    private(set) var places: [Place] = []
+    /// The launches that are late, or whose nodes have all come and have no work left to wait for.
+    private(set) var endedTokens: [String] = []
+    private let view: ClusterView
+    private let futureNodes: [NodeName: NodeState]?
+    private let demand: (StandIn.Workload) -> [PodState]
+    /// The pods without a place, by their size. The next is last.
+    private var unmatched: [StandIn.Workload: [Int: [PodState]]] = [:]
+    private var matched: [NodeName: Counts] = [:]
+    private var earlyNodes: Set<NodeName> = []
+
+    /// The most pods or entries that are compared for one place.
+    private static let choiceLimit: Int = 32
+
+    /// - Parameters:
+    ///   - futureNodes: The nodes as they will be; nil for the present.
+    ///   - demand: Returns the pods of a workload that need a node.
+    init(_ view: ClusterView, futureNodes: [NodeName: NodeState]?, demand: @escaping (StandIn.Workload) -> [PodState]) {
+        (self.view, self.futureNodes, self.demand) = (view, futureNodes, demand)
+        let launches: [Launch] = view.launches.table.holdingTokens.compactMap { view.launches[$0] }
+        for launch in launches.sorted(by: {
+            ($0.claim.sinceMillis, $0.claim.token) > ($1.claim.sinceMillis, $1.claim.token)
+        }) {
+            if !self.match(launch) { self.endedTokens.append(launch.claim.token) }
+        }
+    }
+
+    /// - Returns: Whether the launch keeps a node, or may do so later.
+    private mutating func match(_ launch: Launch) -> Bool {
+        let isLate: Bool = self.view.now >= self.view.launches.joinDeadline(launch)
+        guard launch.claim.phase != .closing, launch.isUnderWay || !isLate else { return false }
+        let (work, slots, before) = (self.work(of: launch.claim), self.slots(of: launch), self.places.count)
+        self.divide(work.filter { $0.freeNode == nil }, among: slots)
+        // An order may wait in a cloud's queue for days. No free node idles for so long.
+        for entry in work where !isLate {
+            guard let node = entry.freeNode, self.isUsable(node) else { continue }
+            self.fill(Slot(node: node, stage: .complete), with: entry.podCounts, besides: self.matched[node] ?? [:])
+        }
+        return launch.isUnderWay || self.places.count > before
+            || slots.contains { $0.stage == .incomplete && self.view.workPods(on: $0.node).isEmpty }
+    }
+
+    /// The claims of earlier releases name only a gang. Its members are then spread evenly.
+    private func work(of claim: LaunchClaim) -> [PlannedWork] {
+        guard claim.work.isEmpty, let gang = claim.group else { return claim.work }
+        let members: [PodState] = self.demand(.gang(gang)).filter(\.usesDevices)
+        let most: Int = 1000 * (self.view.offering(of: claim)?.deviceCount ?? 0)
+        let counts: [(PlannedWork.Kind, Int)] = self.view.podCounts(of: members).map { kind, count in
+            (kind, min((count - 1) / claim.count + 1, max(1, most / max(1, kind.thousandths))))
+        }
+        return [PlannedWork(Dictionary(uniqueKeysWithValues: counts), machineCount: claim.count)]
+    }
+
+    private mutating func divide(_ planned: [PlannedWork], among slots: [Slot]) {
+        var work: [PlannedWork] = planned
+        var entries: [PlannedWork.Kind: [Int]] = [:]
+        for index in work.indices {
+            for kind in work[index].podCounts.keys { entries[kind, default: []].append(index) }
+        }
+        var (empty, taken): ([Slot], [Slot]) = ([], [])
+        // A node on which planned work has begun gets the rest of the most similar entry.
+        for slot in slots {
+            let running: [PodState] = self.view.workPods(on: slot.node).map(\.state).filter { !$0.isTerminating }
+            let present: Counts = self.view.podCounts(of: running).merging(
+                self.matched[slot.node] ?? [:], uniquingKeysWith: +)
+            let similar: [(distance: Int, index: Int)] = present.keys.flatMap { kind in
+                entries[kind, default: []].filter { work[$0].machineCount > 0 }.prefix(Self.choiceLimit)
+            }.map { (work[$0].podCounts.merging(present) { abs($0 - $1) }.values.reduce(0, +), $0) }
+            if let index = similar.min(by: <)?.index {
+                work[index].machineCount -= 1
+                self.fill(slot, with: work[index].podCounts, besides: present)
+            } else if present.keys.contains(where: { $0.thousandths > 0 }) {
+                taken.append(slot)
+            } else {
+                empty.append(slot)
+            }
+        }
+        var open: ArraySlice<Slot> = (empty + taken)[...]
+        for entry in work {
+            for _ in 0..<entry.machineCount {
+                guard let slot = open.first, self.fill(slot, with: entry.podCounts) else { break }
+                open.removeFirst()
+            }
+        }
+    }
+
+    /// - Returns: Whether a pod has got a place.
+    @discardableResult
+    private mutating func fill(_ slot: Slot, with counts: Counts, besides present: Counts = [:]) -> Bool {
+        let before: Int = self.places.count
+        for (kind, count) in counts.sorted(by: { $0.key < $1.key }) {
+            for _ in 0..<max(0, count - present[kind, default: 0]) {
+                guard let pod = self.takePod(kind, for: slot) else { break }
+                let isComing: Bool =
+                    slot.stage > .incomplete
+                    || slot.stage == .incomplete && self.view.nodes[slot.node]?.runs(pod) == false
+                self.places.append(Place(pod: pod, workload: kind.workload, node: slot.node, isComing: isComing))
+                self.matched[slot.node, default: [:]][kind, default: 0] += 1
+            }
+        }
+        return self.places.count > before
+    }
+
+    /// A gang chooses among its nodes itself. The pods of one controller may differ, for example in their volumes.
+    private mutating func takePod(_ kind: PlannedWork.Kind, for slot: Slot) -> PodState? {
+        let node: NodeState? = (self.futureNodes ?? self.view.nodes)[slot.node]
+        guard kind.workload.gang != nil || node?.isClosed == false else { return nil }
+        if self.unmatched[kind.workload] == nil {
+            func rank(_ pod: PodState) -> (Int, Int, Int64, Int, PodKey) {
+                (
+                    pod.node == nil ? 0 : 1, pod.constraints.avoidsSpot ? 0 : 1, pod.creationSeconds, pod.rank ?? 0,
+                    pod.key
+                )
+            }
+            self.unmatched[kind.workload] = Dictionary(
+                grouping: self.demand(kind.workload).sorted { rank($0) > rank($1) }, by: \.cardThousandths)
+        }
+        guard kind.workload.gang == nil else { return self.unmatched[kind.workload]?[kind.thousandths]?.popLast() }
+        let index: Int? = self.unmatched[kind.workload]?[kind.thousandths].flatMap { pods in
+            pods.indices.reversed().lazy.filter { !(slot.isSpot && pods[$0].constraints.avoidsSpot) }
+                .prefix(Self.choiceLimit).first { node?.runs(pods[$0]) == true }
+        }
+        return index.flatMap { self.unmatched[kind.workload]?[kind.thousandths]?.remove(at: $0) }
+    }
+
+    // MARK: Machines
+
+    private func isUsable(_ node: NodeName) -> Bool {
+        self.view.nodes[node]?.isClosed == false && self.view.interrupted.notices[node] == nil
+    }
+
+    private mutating func slots(of launch: Launch) -> [Slot] {
+        let offering: NodeOffering? = self.view.offering(of: launch.claim)
+        var found: [(stage: Slot.Stage, node: NodeName)] = []
+        for machine in launch.claim.machines where machine.phase != .leaving {
+            guard let node = self.view.cluster.node(of: machine.id), self.view.interrupted.notices[node.name] == nil
+            else { continue }
+            if machine.phase == .expected {
+                found.append((.starting, node.name))
+            } else if self.isUsable(node.name) {
+                let isIncomplete: Bool = offering.map { self.view.templates.isIncomplete(node, $0) } ?? false
+                found.append((isIncomplete ? .incomplete : .complete, node.name))
+            }
+        }
+        found += self.takeEarlyNodes(of: launch.claim).map { (.incomplete, $0) }
+        found += self.view.placeholders(of: launch).map { (.missing, $0) }
+        return found.sorted(by: <).map {
+            Slot(node: $0.node, stage: $0.stage, isSpot: launch.claim.offering.capacityType == .spot)
+        }
+    }
+
+    /// The nodes that have joined before the provider has named the launch's machines, as far as they look like those.
+    ///
+    /// - Complexity: O(nodes), for a gang or an order that the provider has yet to answer.
+    private mutating func takeEarlyNodes(of claim: LaunchClaim) -> [NodeName] {
+        let view: ClusterView = self.view
+        guard claim.phase == .launching, claim.group != nil || view.poolView.takesOrders(claim.pool) else { return [] }
+        let young: [NodeState] = view.nodes.values.filter {
+            $0.creationSeconds > 0 && $0.creationSeconds >= claim.sinceMillis / 1000 - 5 && view.claim(of: $0) == nil
+                && view.templates.offering(of: $0)?.id == claim.offeringID && !self.earlyNodes.contains($0.name)
+        }
+        let names: [NodeName] = Array(young.map(\.name).sorted().prefix(claim.count))
+        self.earlyNodes.formUnion(names)
+        return names
+    }
+}

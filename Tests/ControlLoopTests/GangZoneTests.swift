@@ -1,0 +1,52 @@
+import SchedulingModel
+import Testing
+
+@Suite("The zone of a gang's purchase")
+struct GangZoneTests {
+    private typealias World = BuyingWorld
+
+    private static let offerings = [World.offering(in: "a"), World.offering(in: "b")]
+
+    @Test("only the missing node is bought, beside the free ones", arguments: [false, true])
+    func besideFreeNodes(requiresZone: Bool) {
+        var world = World(
+            World.gang("g", 4), fixed: ["b", "b", "b"], offerings: Self.offerings, requiresZone: requiresZone)
+        world.joinAll()
+        #expect(world.bought == ["box-8 b on-demand"])
+        #expect(world.started.count == 4)
+    }
+
+    @Test("two gangs use the free nodes of one zone each")
+    func twoGangs() {
+        var world = World(
+            World.gang("g", 3) + World.gang("h", 3), fixed: ["a", "a", "b", "b"], offerings: Self.offerings,
+            requiresZone: true)
+        world.joinAll()
+        #expect(world.bought == ["box-8 a on-demand", "box-8 b on-demand"])
+        #expect(world.started.count == 6)
+    }
+
+    @Test("if that zone is sold out, the next gets what is missing there")
+    func soldOut() {
+        var world = World(
+            World.gang("g", 3), fixed: ["a", "b", "b"], offerings: Self.offerings, supply: [Self.offerings[1].key: 0],
+            requiresZone: true)
+        world.joinAll()
+        #expect(world.bought == ["box-8 a on-demand", "box-8 a on-demand"])
+        #expect(world.started.count == 3)
+    }
+
+    @Test(
+        "a reservation that is too small is filled, and the rest is bought beside it", arguments: [3, nil],
+        [false, true])
+    func smallReservation(knownSize: Int?, requiresZone: Bool) {
+        var reserved = World.offering(in: "b", .reserved)
+        reserved.supplyLimit = knownSize
+        var world = World(
+            World.gang("g", 4), offerings: Self.offerings + [reserved], supply: [reserved.key: 3],
+            requiresZone: requiresZone)
+        world.joinAll()
+        #expect(world.bought == ["box-8 b on-demand"] + Array(repeating: "box-8 b reserved", count: 3))
+        #expect(world.started.count == 4)
+    }
+}

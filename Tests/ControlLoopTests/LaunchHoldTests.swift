@@ -1,0 +1,82 @@
+import ControlLoop
+import SchedulingModel
+import TestSupport
+import Testing
+
+@Suite("A launch keeps its machines for its work")
+struct LaunchHoldTests {
+    private typealias World = BuyingWorld
+
+    @Test("no further machine is bought, in whichever order the nodes join and the leaders change", arguments: 0..<24)
+    func anyOrder(seed: Int) {
+        var random = SeededGenerator(seed: UInt64(seed))
+        let gangs = (0..<random.int(in: 1...3)).flatMap { World.gang("g\($0)", random.int(in: 2...3)) }
+        let singles = (0..<random.int(in: 0...4)).map {
+            World.pod("p\($0)", random.pick([1, 1, 4, 8]), age: random.pick([0, 60]))
+        }
+        var world = World(
+            gangs + singles, fixed: (0..<random.int(in: 0...2)).map { _ in random.pick(["a", "b"]) },
+            offerings: ["a", "b"].flatMap { zone in [1, 4, 8].map { World.offering($0, in: zone) } },
+            requiresZone: random.once(in: 2))
+        let planned = world.bought
+        for _ in planned {
+            if random.once(in: 3) { world.changeLeader() }
+            world.join(random.pick(world.booting))
+        }
+        #expect(world.bought == planned)
+        #expect(world.started.count == gangs.count + singles.count)
+    }
+
+    @Test("a new leader keeps a large machine from an older small pod, whose own is still booting")
+    func newLeader() throws {
+        var world = World(
+            [World.pod("small", 1, age: 60), World.pod("large")], offerings: [World.offering(1), World.offering(8)])
+        world.changeLeader()
+        world.join(try #require(world.booting.first { $0.offering.instanceType == "box-8" }))
+        #expect(world.started == ["large"])
+        #expect(world.machines.count == 2)
+    }
+
+    @Test("the claims of earlier releases, which name only a gang, keep their machines too")
+    func earlierClaims() {
+        var world = World(World.gang("g", 2) + World.gang("h", 2))
+        world.changeLeader {
+            LaunchClaim(
+                token: $0.token, pool: $0.pool, offering: $0.offering, count: $0.count, group: $0.group,
+                sinceMillis: $0.sinceMillis, phase: $0.phase, machines: $0.machines, version: $0.version)
+        }
+        for index in [0, 2, 3, 1] { world.join(world.machines[index]) }
+        #expect(world.machines.count == 4)
+        #expect(world.started.count == 4)
+    }
+
+    @Test("a machine whose work has started elsewhere serves other work")
+    func startsElsewhere() {
+        var world = World([World.pod("first")])
+        world.add(NodeState.gpu("own", count: 8))
+        world.add(World.pod("second"))
+        world.joinAll()
+        #expect(world.started == ["first", "second"])
+        #expect(world.machines.count == 1)
+    }
+
+    @Test("a gang keeps the free nodes that its purchase counts on")
+    func freeNodes() {
+        var world = World(World.gang("g", 3), fixed: ["a", "a"], offerings: [World.offering(1), World.offering(8)])
+        world.add(World.pod("small", 1))
+        world.joinAll()
+        #expect(world.bought == ["box-1 a on-demand", "box-8 a on-demand"])
+        #expect(world.started.count == 4)
+    }
+
+    @Test("at the pool's limit, guaranteed work takes the machine that was bought for a borrower")
+    func guaranteeFirst() {
+        var borrower = World.pod("borrower")
+        borrower.key = PodKey(namespace: "other", name: "borrower")
+        var world = World([borrower], maxNodes: 1, guarantees: ["ml": 8])
+        #expect(world.machines.count == 1)
+        world.add(World.pod("owner"))
+        world.joinAll()
+        #expect(world.started == ["owner"])
+    }
+}
