@@ -360,6 +360,15 @@ let package = Package(
     cxxLanguageStandard: .cxx17
 )
 
+// `BERTH_STATIC_RUNTIME=1` links the Swift runtime into `berth`. `--static-swift-stdlib` would compile every module again.
+// The main module then imports the static Foundation, which tells the linker the other libraries that it needs.
+if Context.environment["BERTH_STATIC_RUNTIME"] == "1", let berth = package.targets.first(where: { $0.name == "Berth" })
+{
+    berth.swiftSettings =
+        strict + [.unsafeFlags(["-static-stdlib", "-Xfrontend", "-import-module", "-Xfrontend", "Foundation"])]
+    berth.linkerSettings = [.unsafeFlags(["-static-stdlib"])]
+}
+
 // `BERTH_TARGETS="ControlLoopTests Simulation"` reduces the package to these targets and what they import. SwiftPM links
 // all tests into one program, so this is the only way to run a module's tests without building every other module.
 // Unused packages stay declared, at the price of a warning: SwiftPM would otherwise delete their checkouts and pins.

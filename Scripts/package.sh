@@ -34,8 +34,8 @@ Scripts/setup.sh ca-certificates dpkg-dev libyaml-0-2
 
 if [ -z "$executable" ]; then
     # The Swift runtime is linked in. What stays dynamic is Debian's: the package declares it, the archive and the image bring it.
-    # The other flags are those of `make build`, whose objects this build shares.
-    swift build -c release --product berth --static-swift-stdlib -debug-info-format none --scratch-path "$build"
+    # The flags are those of `make build`, whose objects this build shares.
+    BERTH_STATIC_RUNTIME=1 swift build -c release --product berth -debug-info-format none --scratch-path "$build"
     executable=$build/release/berth
 fi
 root=$work/root
