@@ -50,6 +50,8 @@ forbid 'try! in product code' '\btry!' Sources
 forbid 'as! in product code' '\bas!' Sources
 forbid 'fatalError in product code' '\bfatalError\(' Sources
 forbid 'FoundationNetworking pulls in a second HTTP client' 'import FoundationNetworking' Sources Tests
+forbid 'a plan by other rules than the real one: use a Trial' '\bPlanner\(' Sources/Core/{CapacityPlanner,ControlLoop} \
+    --exclude=Analysis.swift --exclude=ControlLoop+Cycle.swift
 forbid 'a note of unfinished work' '\b(TODO|FIXME|XXX)\b' Sources Tests
 
 for script in Scripts/*.sh e2e/*.sh e2e/nodes/*.sh .ci/run; do

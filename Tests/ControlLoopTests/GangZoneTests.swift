@@ -1,9 +1,10 @@
 import SchedulingModel
+import TestSupport
 import Testing
 
 @Suite("The zone of a gang's purchase")
 struct GangZoneTests {
-    private typealias World = BuyingWorld
+    private typealias World = JoiningWorld
 
     private static let offerings = [World.offering(in: "a"), World.offering(in: "b")]
 
@@ -11,6 +12,22 @@ struct GangZoneTests {
     func besideFreeNodes(requiresZone: Bool) {
         var world = World(
             World.gang("g", 4), fixed: ["b", "b", "b"], offerings: Self.offerings, requiresZone: requiresZone)
+        world.joinAll()
+        #expect(world.bought == ["box-8 b on-demand"])
+        #expect(world.started.count == 4)
+    }
+
+    @Test("workers that require one zone ignore the free nodes of another, and the head that runs there")
+    func subgroup() {
+        let keys = ["job", "head", "workers"].map { PodGroupKey(namespace: "ml", name: $0) }
+        let zone = TopologyConstraint(axis: .label(World.zoneKey), isRequired: true)
+        var world = World([], fixed: ["a", "b", "b"], offerings: Self.offerings)
+        world.add(
+            gang: [.gpu("head", count: 0, on: "n0", group: "head")] + World.gang("workers", 3),
+            groups: [
+                PodGroup(key: keys[0], minMember: 2), PodGroup(key: keys[1], parent: keys[0], minMember: 1),
+                PodGroup(key: keys[2], parent: keys[0], minMember: 3, topology: [zone]),
+            ])
         world.joinAll()
         #expect(world.bought == ["box-8 b on-demand"])
         #expect(world.started.count == 4)

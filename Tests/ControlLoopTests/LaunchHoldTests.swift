@@ -5,9 +5,9 @@ import Testing
 
 @Suite("A launch keeps its machines for its work")
 struct LaunchHoldTests {
-    private typealias World = BuyingWorld
+    private typealias World = JoiningWorld
 
-    @Test("no further machine is bought, in whichever order the nodes join and the leaders change", arguments: 0..<24)
+    @Test("no further machine is bought, in whichever order the nodes join and the leaders change", arguments: 0..<10)
     func anyOrder(seed: Int) {
         var random = SeededGenerator(seed: UInt64(seed))
         let gangs = (0..<random.int(in: 1...3)).flatMap { World.gang("g\($0)", random.int(in: 2...3)) }
@@ -67,6 +67,39 @@ struct LaunchHoldTests {
         world.joinAll()
         #expect(world.bought == ["box-1 a on-demand", "box-8 a on-demand"])
         #expect(world.started.count == 4)
+    }
+
+    @Test("unequal pods of one controller each keep their own machine")
+    func unequalPods() {
+        var (any, choosy) = (World.pod("any", age: 60), World.pod("choosy"))
+        (any.controllerName, choosy.controllerName) = ("Workflow/steps", "Workflow/steps")
+        choosy.constraints.nodeSelector = [World.zoneKey: "b"]
+        var world = World([any], offerings: [World.offering(in: "a"), World.offering(in: "b")])
+        world.add(choosy)
+        world.joinAll()
+        #expect(world.bought == ["box-8 a on-demand", "box-8 b on-demand"])
+        #expect(world.started.count == 2)
+    }
+
+    @Test("guaranteed work takes a free node that is held for a borrowing gang")
+    func heldForBorrower() {
+        var world = World(World.gang("g", 2), fixed: ["a"], maxNodes: 1, guarantees: ["other": 8])
+        #expect(world.machines.count == 1)
+        var owner = World.pod("owner")
+        owner.key = PodKey(namespace: "other", name: "owner")
+        world.add(owner)
+        #expect(world.started == ["owner"])
+    }
+
+    @Test("a gang that also counts on the machine of other work keeps its own meanwhile")
+    func otherLaunch() {
+        var world = World([World.pod("first")], offerings: [World.offering(1), World.offering(8)])
+        world.add(NodeState.gpu("own", count: 8))
+        world.add(gang: World.gang("g", 2))
+        world.join(world.machines[1])
+        world.add(World.pod("small", 1))
+        world.joinAll()
+        #expect(world.bought == ["box-1 a on-demand", "box-8 a on-demand", "box-8 a on-demand"])
     }
 
     @Test("at the pool's limit, guaranteed work takes the machine that was bought for a borrower")

@@ -47,6 +47,16 @@ struct StuckPodTests {
     private static let rival = pod("web", bound: "n2", group: nil, isRecreated: true)
 
     @Test(
+        "a bought node that stays empty for such a pod is reported")
+    func keptNode() {
+        var world = CapacityWorld.bought(
+            1, pods: [Self.pod("a", pinned: "m1", group: nil)], taints: [Taint(key: "closed", effect: .noSchedule)])
+        for _ in 0..<20 { world.pass(30_000) }
+        let reason = KeptNode.Reason(.pinnedPod, pod: PodKey(namespace: "ml", name: "a"))
+        #expect(world.loop.published?.keptNodes == [KeptNode(node: NodeName("m1"), pool: "gpus", reasons: [reason])])
+    }
+
+    @Test(
         "a pod without a controller whose node was filled by another pod reports that pod, and does not count as bound")
     func fullNode() throws {
         var loop = Self.leader([Self.pod("g-0", bound: "n1"), Self.pod("g-1", pinned: "n2"), Self.rival])

@@ -8,18 +8,25 @@ struct CapacityDemand {
         var pods: [Int]
         /// The topology axes (such as rack or NVLink domain) on which all members must share one domain.
         var requiredAxes: [TopologyAxis]
+        /// Further axes that a subgroup requires of all pending members with devices, but not of a launcher.
+        var workerAxes: [TopologyAxis] = []
         /// The zones in which members already run. The pending members should go to the same zones.
         var zones: Set<String> = []
+        /// Those of the members with devices.
+        var workerZones: Set<String> = []
         /// Whether the gang can run with fewer members than it has.
         var isElastic = false
         var terms = DeadlineTerms.cheapest
         var priority: Int32 = 0
+
+        var allAxes: [TopologyAxis] { self.requiredAxes + self.workerAxes }
     }
 
     /// Members of a gang that already have nodes.
     private struct PlacedMembers {
         var count = 0
         var zones: Set<String> = []
+        var workerZones: Set<String> = []
     }
 
     /// Highest priority first, then by key.
@@ -70,6 +77,8 @@ struct CapacityDemand {
             var gang = Gang(
                 key: key, pods: pods, requiredAxes: Self.requiredAxes(of: key, in: snapshot), zones: known.zones,
                 terms: terms(pods))
+            gang.workerAxes = Self.workerAxes(of: pods, below: key, in: snapshot)
+            gang.workerZones = known.workerZones
             let isLeaf = pods.allSatisfy { snapshot.pods[$0].group == key }
             gang.isElastic = isLeaf && snapshot.group(key).map { $0.minMember < pods.count + known.count } ?? false
             gang.priority = pods.map { snapshot.pods[$0].priority }.max() ?? 0
@@ -90,9 +99,24 @@ struct CapacityDemand {
                 let node = pod.node.flatMap(snapshot.nodeIndex)
             else { continue }
             placed[top, default: PlacedMembers()].count += 1
-            if let zone = snapshot.nodes[node].zone { placed[top]?.zones.insert(zone) }
+            guard let zone = snapshot.nodes[node].zone else { continue }
+            placed[top]?.zones.insert(zone)
+            if pod.usesDevices { placed[top]?.workerZones.insert(zone) }
         }
         return placed
+    }
+
+    private static func workerAxes(
+        of pods: [Int], below gang: PodGroupKey, in snapshot: ClusterSnapshot
+    ) -> [TopologyAxis] {
+        let leaves: Set<PodGroupKey> = Set(pods.map { snapshot.pods[$0] }.filter(\.usesDevices).compactMap(\.group))
+        let paths: [[PodGroupKey]] = leaves.map { leaf in
+            Array(
+                sequence(first: leaf) { snapshot.group($0)?.parent }.prefix(snapshot.groups.count).prefix { $0 != gang }
+            )
+        }
+        let shared: [PodGroupKey] = paths.first?.filter { group in paths.allSatisfy { $0.contains(group) } } ?? []
+        return shared.flatMap { Self.requiredAxes(of: $0, in: snapshot) }
     }
 
     private static func requiredAxes(of key: PodGroupKey, in snapshot: ClusterSnapshot) -> [TopologyAxis] {

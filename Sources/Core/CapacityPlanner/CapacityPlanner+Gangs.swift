@@ -34,12 +34,14 @@ extension CapacityPlanner {
         _ gangs: [CapacityDemand.Gang], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
     ) throws(RefusedPlan) -> Set<PodKey> {
         let (snapshot, members) = (trial.original, gangs.flatMap(\.pods))
-        var (left, room, markets) = (available, trial.freeRoom, trial.markets(of: members))
+        var (left, capacity, markets) = (available, trial.unheldCapacity, trial.markets(of: members))
         var (planned, fitting, buyerCount): ([Int: NodeName], Set<PodKey>, Int) = ([:], [], 0)
         for var gang in gangs {
             gang.pods = gang.pods.filter(trial.isPending)
-            let free: FreePlaces = FreePlaces(of: gang, beside: left.offerings, &room, snapshot)
+            let free: FreePlaces = FreePlaces(of: gang, beside: left.offerings, &capacity, snapshot)
             fitting.formUnion(free.anywhere.keys)
+            // Workers need to be near each other more than near their head.
+            if gang.requiredAxes.isEmpty, free.hasWorkers || !gang.workerZones.isEmpty { gang.zones = gang.workerZones }
             let launches: GangLaunches = GangLaunches(
                 gang, besides: free, available: left, interruptions: self.interruptions, snapshot: snapshot)
             guard let choice = markets.choose(among: launches, in: snapshot, left, self.interruptions) else { continue }
@@ -48,7 +50,7 @@ extension CapacityPlanner {
             // The planner divides the members among all these nodes.
             for pod in gang.pods { planned[pod] = choice.freePlaces[snapshot.pods[pod].key] ?? new.popFirst() ?? first }
             for launch in choice.launches { left.add(launch.count, of: launch.offering) }
-            room.take(choice.freePlaces)
+            capacity.take(choice.freePlaces)
             buyerCount += 1
         }
         guard buyerCount > 0 else { return fitting }

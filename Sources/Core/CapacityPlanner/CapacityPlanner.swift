@@ -32,7 +32,8 @@ public struct CapacityPlanner: Sendable {
 
     /// Decides what to buy for the pods that `plan` leaves pending in `snapshot`.
     ///
-    /// Gangs come first, by priority, then by key. Offerings are chosen in this order: those that meet the deadline
+    /// Gangs come first, by priority, then by their turn in the queue.
+    /// Offerings are chosen in this order: those that meet the deadline
     /// terms; for gangs, those in zones where members already run; those of pools with higher priority; the cheapest.
     /// Ties go to the order of the pools. If a limit holds work back, all work of one priority comes before
     /// any of a lower one, and the successors of lost replicas come first within theirs.

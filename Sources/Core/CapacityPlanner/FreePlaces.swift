@@ -4,9 +4,9 @@ import SchedulingModel
 /// The members of a gang that need no new node, if the others get machines of a given offering.
 struct FreePlaces {
     struct Places {
-        /// The members that fit in the offering's zone.
+        /// The members with devices that fit in the offering's zone.
         var near: Set<PodKey> = []
-        /// Those, and the members that fit in other zones that the gang may use.
+        /// All members that fit there, or in other zones that the gang may use.
         var all: [PodKey: NodeName] = [:]
     }
 
@@ -18,40 +18,48 @@ struct FreePlaces {
     init() {}
 
     init(
-        of gang: CapacityDemand.Gang, beside offerings: [NodeOffering], _ room: inout FreeRoom,
+        of gang: CapacityDemand.Gang, beside offerings: [NodeOffering], _ capacity: inout UnheldCapacity,
         _ snapshot: ClusterSnapshot
     ) {
         let members: [PodKey] = gang.pods.map { snapshot.pods[$0].key }
-        self.anywhere = room.places(of: members, in: [[]])
+        self.anywhere = capacity.places(of: members, in: [[]])
         guard !self.anywhere.isEmpty else { return }
+        let workers: [PodKey] = gang.pods.map { snapshot.pods[$0] }.filter(\.usesDevices).map(\.key)
+        let others: [PodKey] = gang.pods.map { snapshot.pods[$0] }.filter { !$0.usesDevices }.map(\.key)
         var known: [[TopologyDomain]: Places] = [:]
-        for (index, offering) in offerings.enumerated() where gang.knowsDomains(of: offering.template) {
-            let required: [TopologyDomain] = gang.requiredAxes.map(offering.template.domain)
-            let near: [TopologyDomain] =
-                required + [offering.template.domain(on: .label("topology.kubernetes.io/zone"))]
-            let places: Places =
-                known[near]
-                ?? Places(
-                    near: Set(room.places(of: members, in: [near]).keys),
-                    all: room.places(of: members, in: [near, required]))
-            (known[near], self.byOffering[index]) = (places, places)
+        for (index, node) in offerings.map(\.template).enumerated() {
+            let (ofAll, ofWorkers) = (gang.requiredAxes.map(node.domain), gang.allAxes.map(node.domain))
+            let near: [TopologyDomain] = ofWorkers + [node.domain(on: .label("topology.kubernetes.io/zone"))]
+            if known[near] == nil {
+                var places: Places = Places()
+                if node.knowsDomains(on: gang.allAxes) {
+                    places.near = Set(capacity.places(of: workers, in: [near]).keys)
+                    places.all = capacity.places(of: workers, in: [near, ofWorkers])
+                }
+                if node.knowsDomains(on: gang.requiredAxes) {
+                    places.all.merge(capacity.places(of: others, in: [near, ofAll])) { $1 }
+                }
+                known[near] = places
+            }
+            self.byOffering[index] = known[near]
         }
     }
+
+    var hasWorkers: Bool { self.byOffering.values.contains { !$0.near.isEmpty } }
 
     subscript(offering: Int) -> Places { self.byOffering[offering] ?? Places() }
 }
 
-extension CapacityDemand.Gang {
-    /// Whether the required domains of such a machine are known before its launch, as its zone is.
+extension NodeState {
+    /// Whether these domains of a machine with this template are known before its launch, as its zone is.
     /// Otherwise only the machines of one launch can be sure to share them.
-    func knowsDomains(of template: NodeState) -> Bool {
-        template.slice == nil
-            && self.requiredAxes.allSatisfy { axis in
-                switch axis {
-                case .host, .nvlink: false
-                case .label(let key): template.labels[key] != nil
-                case .level(let level): template.topologyPath.prefix(level + 1).allSatisfy { $0 != nil }
-                }
+    func knowsDomains(on axes: [TopologyAxis]) -> Bool {
+        axes.allSatisfy { axis in
+            switch axis {
+            case .host, .nvlink: false
+            case .label(let key): self.slice == nil && self.labels[key] != nil
+            case .level(let level): self.topologyPath.prefix(level + 1).allSatisfy { $0 != nil }
             }
+        }
     }
 }

@@ -134,8 +134,8 @@ struct GangLaunches {
         let (reserved, other) = (self.available.offerings[reservation], self.available.offerings[offering])
         return other.key.capacityType != .reserved
             && (reserved.key.instanceType, reserved.key.zone) == (other.key.instanceType, other.key.zone)
-            && self.gang.knowsDomains(of: reserved.template)
-            && self.gang.requiredAxes.allSatisfy { reserved.template.domain(on: $0) == other.template.domain(on: $0) }
+            && reserved.template.slice == nil && reserved.template.knowsDomains(on: self.gang.allAxes)
+            && self.gang.allAxes.allSatisfy { reserved.template.domain(on: $0) == other.template.domain(on: $0) }
             // An order may wait in the cloud's queue for days.
             && [reservation, offering].allSatisfy {
                 self.available.pools[self.available.poolByOffering[$0]].launchWaitSeconds == 0

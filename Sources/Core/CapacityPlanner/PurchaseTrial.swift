@@ -98,7 +98,7 @@ struct PurchaseTrial {
     /// The cluster with the bought nodes.
     var snapshot: ClusterSnapshot { self.trial.snapshot }
 
-    var freeRoom: FreeRoom { FreeRoom(self.trial) }
+    var unheldCapacity: UnheldCapacity { UnheldCapacity(self.trial) }
 
     func markets(of pods: [Int]) -> ServiceMarkets { ServiceMarkets(of: pods.map { self.pods[$0] }, in: self.snapshot) }
 

@@ -221,6 +221,7 @@ struct PlanningCycle {
         plan.deferredPreemptors = self.preemption.deferredPods.map { self.snapshot.pods[$0].key }
         if !self.rules.policy.guarantees.isEmpty {
             plan.shares = OwnerShares(self.rules.policy, of: self.snapshot.pods).all
+            plan.owedOwners = self.guarantees.owedOwners
         }
         self.explainer.markClaimFixes(after: self.state)
         self.explainRollouts()

@@ -30,6 +30,8 @@ public struct Plan: Hashable, Sendable {
     package var clearedPlaces: [Assignment] { self.reservations.filter(\.cause.isBeingCleared).flatMap(\.places) }
     /// The owners that have a guarantee or hold devices before this plan, by name. Empty without guarantees.
     package var shares: [GuaranteedShare] = []
+    /// The owners that have waited for their guarantees in vain, each with the highest priority of that work.
+    package var owedOwners: [String: Int] = [:]
     /// The reservations that are not those of preemptors.
     package var queueReservations: [Reservation] { self.reservations.filter { $0.cause != .preemption } }
     /// The waiting workloads in the order in which they would start. Empty if the plan does not know the time.

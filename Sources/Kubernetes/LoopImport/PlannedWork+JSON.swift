@@ -11,6 +11,7 @@ extension PlannedWork {
             var json: JSONTree = kind.workload.json
             json["thousandths"] = .integer(Int64(kind.thousandths))
             json["count"] = .integer(Int64(count))
+            if kind.shape != 0 { json["shape"] = .integer(Int64(kind.shape)) }
             return json
         }
         var json: JSONTree = ["machines": .integer(Int64(self.machineCount)), "pods": .array(pods)]
@@ -26,7 +27,7 @@ extension PlannedWork {
             guard let workload = StandIn.Workload(pods), let size = amount(pods["thousandths"]),
                 let count = amount(pods["count"])
             else { return nil }
-            counts[Kind(workload, thousandths: size)] = count
+            counts[Kind(workload, thousandths: size, shape: UInt32(amount(pods["shape"]) ?? 0))] = count
         }
         guard !counts.isEmpty, let machineCount = amount(json["machines"]) else { return nil }
         self.init(counts, machineCount: machineCount, freeNode: json["node"]?.string.map { NodeName($0) })

@@ -77,6 +77,17 @@ struct SnapshotDigest {
         return digest.text
     }
 
+    /// A digest of what decides the machine that is bought for the pod. Launch claims store it, so it must not change.
+    static func shape(of pod: PodState) -> UInt32 {
+        var digest: SnapshotDigest = SnapshotDigest()
+        digest.mix(pod.requests)
+        digest.mix(pod.constraints.nodeSelector)
+        for term in pod.constraints.requiredNodeAffinity?.terms ?? [] where !term.labels.isEmpty {
+            digest.mix(term.labels)
+        }
+        return UInt32(truncatingIfNeeded: digest.state >> 32)
+    }
+
     private var text: String {
         let hexadecimal = String(self.state, radix: 16)
         return String(repeating: "0", count: 16 - hexadecimal.count) + hexadecimal

@@ -11,7 +11,7 @@ struct LaunchHolds {
     /// See `PodState.boughtNode`.
     private(set) var nodes: [PodKey: NodeName] = [:]
     private(set) var standIns: [PodState] = []
-    /// The launches that will keep nothing any longer.
+    /// The launches whose holds have ended.
     private(set) var endedTokens: [String] = []
 
     /// The most stand-ins for single pods, because each slows every cycle.
@@ -22,7 +22,7 @@ struct LaunchHolds {
     /// - Parameters:
     ///   - others: The stand-ins of all other holds.
     ///   - planned: Adds what the loop has decided about a single pod.
-    /// - Complexity: Linear in the machines and waiting pods of the launches that still keep some.
+    /// - Complexity: A pass over the machines of recent launches. The waiting pods of their work are sorted.
     init(_ view: ClusterView, besides others: [PodState], planned: @escaping (PodState) -> PodState) {
         let displaced: [StandIn.Workload: [PodState]] = Dictionary(
             grouping: view.interrupted.notices.keys.flatMap(view.workPods).map(\.state).filter {
@@ -37,7 +37,7 @@ struct LaunchHolds {
             let waiting: [ObservedPod] = view.cluster.waitingPods(of: controller).filter {
                 view.place(of: $0) == nil && !view.isLeaving($0)
             }
-            return (waiting.map(\.state) + displaced[workload, default: []].filter { !$0.isTerminating }).map(planned)
+            return (waiting.map(\.state) + displaced[workload, default: []]).map(planned)
         }
         self.init(matching, on: view.nodes, view)
     }
@@ -59,8 +59,12 @@ struct LaunchHolds {
 
     private init(_ matching: LaunchMatching, on known: [NodeName: NodeState], _ view: ClusterView) {
         self.endedTokens = matching.endedTokens
-        let unready: Set<StandIn.Workload> = Set(
+        var unready: Set<StandIn.Workload> = Set(
             matching.places.filter { $0.isComing || $0.pod.node != nil || $0.pod.standIn != nil }.map(\.workload))
+        // A gang may also count on a coming machine that was not bought for it.
+        if view.launches.busy.contains(where: \.isUnderWay) {
+            unready.formUnion(Set(matching.places.map(\.workload)).filter(matching.lacksPlaces))
+        }
         var (numbers, singleCount): ([String: Int], Int) = ([:], 0)
         for place in matching.places where known[place.node] != nil {
             let (pod, workload) = (place.pod, place.workload)
@@ -81,8 +85,8 @@ struct LaunchHolds {
 }
 
 extension ClusterView {
-    /// The members that need nodes: those that wait, or those that lose their nodes if they are more. A Job creates a
-    /// successor only after a back-off.
+    /// The members that need nodes. Displaced members stand for their successors until all of these wait, because a
+    /// Job creates a successor only after a back-off.
     fileprivate func members(of workload: StandIn.Workload, waiting: [PodState], _ standIns: [PodState]) -> [PodState] {
         guard let gang = workload.gang else { return waiting }
         func isGone(_ node: NodeName?) -> Bool {

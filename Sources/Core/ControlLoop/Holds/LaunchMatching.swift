@@ -26,15 +26,16 @@ struct LaunchMatching {
     private typealias Counts = [PlannedWork.Kind: Int]
 
     private(set) var places: [Place] = []
-    /// The launches that are late, or whose nodes have all come and have no work left to wait for.
+    /// The launches that are late, or whose machines are all in use and keep no place.
     private(set) var endedTokens: [String] = []
     private let view: ClusterView
     private let futureNodes: [NodeName: NodeState]?
     private let demand: (StandIn.Workload) -> [PodState]
-    /// The pods without a place, by their size. The next is last.
-    private var unmatched: [StandIn.Workload: [Int: [PodState]]] = [:]
+    /// The pods without a place. The next is last.
+    private var unmatched: [StandIn.Workload: [PlannedWork.Kind: [PodState]]] = [:]
     private var matched: [NodeName: Counts] = [:]
-    private var earlyNodes: Set<NodeName> = []
+    /// The pools' nodes that are in no claim, sorted. Nil until first needed.
+    private var unclaimed: [NodeOffering.ID?: [NodeState]]?
 
     /// The most pods or entries that are compared for one place.
     private static let choiceLimit: Int = 32
@@ -52,6 +53,11 @@ struct LaunchMatching {
         }
     }
 
+    /// Whether pods of the workload need devices, and have no place.
+    func lacksPlaces(for workload: StandIn.Workload) -> Bool {
+        self.unmatched[workload]?.contains { $0.key.thousandths > 0 && !$0.value.isEmpty } ?? false
+    }
+
     /// - Returns: Whether the launch keeps a node, or may do so later.
     private mutating func match(_ launch: Launch) -> Bool {
         let isLate: Bool = self.view.now >= self.view.launches.joinDeadline(launch)
@@ -64,7 +70,7 @@ struct LaunchMatching {
             self.fill(Slot(node: node, stage: .complete), with: entry.podCounts, besides: self.matched[node] ?? [:])
         }
         return launch.isUnderWay || self.places.count > before
-            || slots.contains { $0.stage == .incomplete && self.view.workPods(on: $0.node).isEmpty }
+            || slots.contains { self.view.workPods(on: $0.node).isEmpty }
     }
 
     /// The claims of earlier releases name only a gang. Its members are then spread evenly.
@@ -131,7 +137,10 @@ struct LaunchMatching {
     /// A gang chooses among its nodes itself. The pods of one controller may differ, for example in their volumes.
     private mutating func takePod(_ kind: PlannedWork.Kind, for slot: Slot) -> PodState? {
         let node: NodeState? = (self.futureNodes ?? self.view.nodes)[slot.node]
-        guard kind.workload.gang != nil || node?.isClosed == false else { return nil }
+        let hasDevices: Bool = node?.devicePools.isEmpty == false || node?.claimableDevices != nil
+        guard kind.workload.gang != nil || node?.isClosed == false && (hasDevices || kind.thousandths == 0) else {
+            return nil
+        }
         if self.unmatched[kind.workload] == nil {
             func rank(_ pod: PodState) -> (Int, Int, Int64, Int, PodKey) {
                 (
@@ -140,14 +149,15 @@ struct LaunchMatching {
                 )
             }
             self.unmatched[kind.workload] = Dictionary(
-                grouping: self.demand(kind.workload).sorted { rank($0) > rank($1) }, by: \.cardThousandths)
+                grouping: self.demand(kind.workload).sorted { rank($0) > rank($1) },
+                by: { PlannedWork.Kind(of: $0, in: kind.workload) })
         }
-        guard kind.workload.gang == nil else { return self.unmatched[kind.workload]?[kind.thousandths]?.popLast() }
-        let index: Int? = self.unmatched[kind.workload]?[kind.thousandths].flatMap { pods in
+        guard kind.workload.gang == nil else { return self.unmatched[kind.workload]?[kind]?.popLast() }
+        let index: Int? = self.unmatched[kind.workload]?[kind].flatMap { pods in
             pods.indices.reversed().lazy.filter { !(slot.isSpot && pods[$0].constraints.avoidsSpot) }
                 .prefix(Self.choiceLimit).first { node?.runs(pods[$0]) == true }
         }
-        return index.flatMap { self.unmatched[kind.workload]?[kind.thousandths]?.remove(at: $0) }
+        return index.flatMap { self.unmatched[kind.workload]?[kind]?.remove(at: $0) }
     }
 
     // MARK: Machines
@@ -178,16 +188,31 @@ struct LaunchMatching {
 
     /// The nodes that have joined before the provider has named the launch's machines, as far as they look like those.
     ///
-    /// - Complexity: O(nodes), for a gang or an order that the provider has yet to answer.
+    /// - Complexity: O(nodes) for the first gang or order that the provider has yet to answer.
     private mutating func takeEarlyNodes(of claim: LaunchClaim) -> [NodeName] {
         let view: ClusterView = self.view
         guard claim.phase == .launching, claim.group != nil || view.poolView.takesOrders(claim.pool) else { return [] }
-        let young: [NodeState] = view.nodes.values.filter {
-            $0.creationSeconds > 0 && $0.creationSeconds >= claim.sinceMillis / 1000 - 5 && view.claim(of: $0) == nil
-                && view.templates.offering(of: $0)?.id == claim.offeringID && !self.earlyNodes.contains($0.name)
+        if self.unclaimed == nil {
+            let since: Int64 =
+                view.launches.busy.filter { $0.claim.phase == .launching }.map(\.claim.sinceMillis).min() ?? 0
+            let young: [NodeState] = view.nodes.values.filter {
+                $0.isNewer(thanMillis: since) && view.claim(of: $0) == nil
+            }
+            self.unclaimed = Dictionary(grouping: young.sorted { $0.name < $1.name }) {
+                view.templates.offering(of: $0)?.id
+            }
         }
-        let names: [NodeName] = Array(young.map(\.name).sorted().prefix(claim.count))
-        self.earlyNodes.formUnion(names)
+        let alike: [NodeState] = self.unclaimed?[claim.offeringID] ?? []
+        let names: [NodeName] = alike.filter { $0.isNewer(thanMillis: claim.sinceMillis) }.prefix(claim.count).map(
+            \.name)
+        self.unclaimed?[claim.offeringID]?.removeAll { names.contains($0.name) }
         return names
+    }
+}
+
+extension NodeState {
+    /// The API server's clock may be a few seconds behind.
+    fileprivate func isNewer(thanMillis time: Int64) -> Bool {
+        self.creationSeconds > 0 && self.creationSeconds >= time / 1000 - 5
     }
 }

@@ -9,14 +9,22 @@ package struct PlannedWork: Hashable, Sendable {
         package let workload: StandIn.Workload
         /// The devices of one pod; 1000 for a whole one.
         package let thousandths: Int
+        /// Tells apart the unequal pods of one controller, such as the steps of a workflow. 0 for a gang.
+        package let shape: UInt32
 
-        package init(_ workload: StandIn.Workload, thousandths: Int) {
-            (self.workload, self.thousandths) = (workload, thousandths)
+        package init(_ workload: StandIn.Workload, thousandths: Int, shape: UInt32) {
+            (self.workload, self.thousandths, self.shape) = (workload, thousandths, shape)
+        }
+
+        init(of pod: PodState, in workload: StandIn.Workload) {
+            self.init(
+                workload, thousandths: pod.cardThousandths,
+                shape: workload.gang == nil ? SnapshotDigest.shape(of: pod) : 0)
         }
 
         package static func < (lhs: Self, rhs: Self) -> Bool {
-            (lhs.workload.description, lhs.workload.gang == nil ? 0 : 1, lhs.thousandths)
-                < (rhs.workload.description, rhs.workload.gang == nil ? 0 : 1, rhs.thousandths)
+            (lhs.workload.description, lhs.workload.gang == nil ? 0 : 1, lhs.thousandths, lhs.shape)
+                < (rhs.workload.description, rhs.workload.gang == nil ? 0 : 1, rhs.thousandths, rhs.shape)
         }
     }
 
@@ -59,7 +67,7 @@ extension ClusterView {
 
     func podCounts(of pods: [PodState]) -> [PlannedWork.Kind: Int] {
         pods.reduce(into: [:]) { counts, pod in
-            counts[PlannedWork.Kind(self.workload(of: pod), thousandths: pod.cardThousandths), default: 0] += 1
+            counts[PlannedWork.Kind(of: pod, in: self.workload(of: pod)), default: 0] += 1
         }
     }
 

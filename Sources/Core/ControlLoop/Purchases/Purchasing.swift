@@ -54,11 +54,11 @@ struct Purchasing: Sendable {
     ///
     /// - Returns: Whether to buy for them now: their batch is complete, and the pools' machines have been listed.
     mutating func noteDemand(_ outlook: Outlook, _ view: ClusterView) -> Bool {
-        guard !outlook.plan.pending.isEmpty, !view.templates.pools.isEmpty else {
+        let pending: [PendingPod] = outlook.demand
+        guard !pending.isEmpty, !view.templates.pools.isEmpty else {
             self.times.noteNoDemand()
             return false
         }
-        let pending: [PendingPod] = outlook.plan.pending
         let isComplete: Bool = self.times.noteDemand(ofPodCount: pending.count, view.configuration, view.now)
         return (isComplete || pending.contains(where: view.isAboutToGetKarpenterNode))
             && view.launches.areListed(view.templates.pools)

@@ -19,7 +19,7 @@ extension ControlLoop {
         let view = loop.view
         do throws(RefusedPlan) {
             let outlook = try Outlook(plan, snapshot, view)
-            guard !outlook.plan.pending.isEmpty else { return outlook.decision(nil, view) }
+            guard !outlook.demand.isEmpty else { return outlook.decision(nil, view) }
             return outlook.decision(try loop.purchasing.buyForPods(outlook, (plan, snapshot), view).purchases, view)
         } catch {
             return CapacityDecision(violations: error.violations)

@@ -131,7 +131,7 @@ private struct Draft {
             self.add(found.proposals)
             purchases = found.purchases
         }
-        let isDecided = outlook.plan.pending.isEmpty || purchases != nil
+        let isDecided = outlook.demand.isEmpty || purchases != nil
         let kept = self.loop.purchasing.fillUp(minimums, keepsWarm: isDecided, self.view)
         self.add(kept)
         // Spares must not use up a limit that keeps pods waiting.

@@ -26,6 +26,9 @@ struct Outlook {
         self.usedNodes = Set(plan.assignments.map(\.node))
     }
 
+    /// The pods that stay pending, and that their owners' shares would let start.
+    var demand: [PendingPod] { self.plan.pending.filter { $0.reason != .aboveGuarantee } }
+
     /// The existing nodes that pods will move to because the cloud reclaims their own node, or may do so.
     func nodesForRunningPods(_ view: ClusterView) -> Set<NodeName> {
         Set(self.plan.assignments.filter { view.pods[$0.pod].flatMap(view.place) != nil }.map(\.node))

@@ -15,8 +15,9 @@ extension PlanningCycle {
             first.removeAll { self.guarantees.refused[$0.subject] != nil || self.hasStarted($0) }
         }
         // A service without replicas takes the first node that comes.
-        for unit in first where unit.ticket.loss == .last {
-            if !self.placeOnBoughtNodes(unit) { _ = self.placeWhole(unit, on: self.boughtNodes(of: first)) }
+        let dark: [DemandUnit] = first.filter { $0.ticket.loss == .last && !self.placeOnBoughtNodes($0) }
+        if !dark.isEmpty, case let passage = self.passage(past: first, among: units) {
+            for unit in dark { _ = self.pass(unit, passage) }
         }
         // A gang chooses among its nodes, so it could take the part of one that is meant for a single pod.
         for unit in first.filter({ $0.singlePod != nil }) + first.filter({ $0.singlePod == nil })
@@ -53,6 +54,39 @@ extension PlanningCycle {
         return true
     }
 
+    // MARK: Work that passes a purchase
+
+    private struct Passage {
+        /// The nodes that are neither reserved nor bought for any work.
+        let free: NodeBitset
+        /// Those, and the nodes of the workloads that give way.
+        let open: NodeBitset
+        let yielding: Set<StandIn.Workload?>
+    }
+
+    private func passage(past yielding: [DemandUnit], among units: ArraySlice<DemandUnit>) -> Passage {
+        let (reserved, bought) = (
+            self.reservedNodes(of: units.filter(\.isNominated)), self.boughtNodes(of: Array(units))
+        )
+        let free: NodeBitset = NodeBitset(capacity: self.state.nodeCount) {
+            !reserved.contains($0) && !bought.contains($0)
+        }
+        var open: NodeBitset = self.boughtNodes(of: yielding)
+        open.formUnion(free)
+        return Passage(free: free, open: open, yielding: Set(yielding.map { self.workload(of: $0.pods[0]) }))
+    }
+
+    /// Starts the unit on free nodes, or else on those of the others. A unit with stand-ins takes their place later.
+    private mutating func pass(_ unit: DemandUnit, _ passage: Passage) -> Bool {
+        guard self.standInHolds(of: unit).isEmpty else { return false }
+        let held: [NodeHolds.Hold] = self.holds.all.filter {
+            $0.cause == .newNodes && passage.yielding.contains($0.standIn?.workload)
+        }
+        var free: NodeBitset = self.reservedNodes(of: [unit])
+        free.formUnion(passage.free)
+        return self.placeWhole(unit, on: free) || self.lifting(held) { $0.placeWhole(unit, on: passage.open) }
+    }
+
     /// Starts guaranteed work for which no node is coming on the nodes of borrowers. It would otherwise evict them.
     private mutating func giveNodesOfBorrowers(among units: ArraySlice<DemandUnit>) {
         let owed: [DemandUnit] = units.filter {
@@ -63,13 +97,14 @@ extension PlanningCycle {
         var borrowers: [DemandUnit] = []
         for unit in units where unit.hasBoughtNode {
             if !self.isGuaranteed(unit, shares) { borrowers.append(unit) }
-            shares.add(unit.ticket.thousandths, to: unit.ticket.owner)
+            for pod in unit.pods { shares.count(placed: self.snapshot.pods[pod], sign: 1) }
         }
-        guard !borrowers.isEmpty, case (let nodes, let before) = (self.boughtNodes(of: borrowers), shares) else {
+        guard !borrowers.isEmpty, case (let passage, let before) = (self.passage(past: borrowers, among: units), shares)
+        else {
             return
         }
         before.offer(owed) { unit in
-            guard self.isGuaranteed(unit, shares), self.placeWhole(unit, on: nodes) else { return false }
+            guard self.isGuaranteed(unit, shares), self.pass(unit, passage) else { return false }
             for pod in unit.pods { shares.count(placed: self.snapshot.pods[pod], sign: 1) }
             return true
         }

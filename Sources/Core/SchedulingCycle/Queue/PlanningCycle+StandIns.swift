@@ -16,12 +16,15 @@ extension PlanningCycle {
     mutating func replacingStandIns(by units: ArraySlice<DemandUnit>) -> ArraySlice<DemandUnit> {
         let workloads = Set(self.holds.all.compactMap(\.standIn?.workload))
         guard !workloads.isEmpty || units.contains(where: \.hasBoughtNode) else { return units }
+        let holders: [DemandUnit] = units.filter(\.isNominated)
         return units.filter { unit in
             // A gang that needs other nodes besides its bought ones goes first too.
             let bought: [Int] = unit.hasBoughtNode && unit.singlePod == nil ? self.boughtNodes(of: [unit]).members : []
             guard !bought.isEmpty || workloads.contains(self.workload(of: unit.pods[0])) else { return true }
             let own = self.standInHolds(of: unit)
-            return !self.lifting(own) { $0.serve(unit, on: Set(own.flatMap(\.nodes) + bought)) }
+            let isOnlyBuyer: Bool = own.allSatisfy { $0.cause == .newNodes }
+            let closed: NodeBitset? = isOnlyBuyer ? self.reservedNodes(of: holders.filter { $0 !== unit }) : nil
+            return !self.lifting(own) { $0.serve(unit, on: Set(own.flatMap(\.nodes) + bought), besides: closed) }
         }[...]
     }
 
@@ -75,15 +78,16 @@ extension PlanningCycle {
         self.reservations.cancel(holds.flatMap(\.pods), in: &self.state)
         let placedCount: Int = self.placedPods.count
         let isServed: Bool = body(&self)
-        let hasStarted: Bool = self.placedPods.count > placedCount
-        for hold in holds where !(hasStarted && hold.cause == .newNodes && hold.standIn?.workload.gang != nil) {
+        let started: PodGroupKey? = self.placedPods.dropFirst(placedCount).first.flatMap { self.workload(of: $0).gang }
+        for hold in holds where started == nil || hold.cause != .newNodes || hold.standIn?.workload.gang != started {
             self.reserve(forStandIns: hold.unit)
         }
         return isServed
     }
 
+    /// - Parameter closed: Nodes that other workloads have reserved, and that the unit may not take out of its turn.
     /// - Returns: Whether the unit has got nodes, victims or a reservation.
-    private mutating func serve(_ unit: DemandUnit, on nodes: Set<Int>) -> Bool {
+    private mutating func serve(_ unit: DemandUnit, on nodes: Set<Int>, besides closed: NodeBitset?) -> Bool {
         if case .pod(let pod) = unit.subject {
             let open = NodeBitset(capacity: self.state.nodeCount, where: nodes.contains)
             guard let candidate = self.state.bestNode(for: pod, in: open) else { return false }
@@ -96,7 +100,12 @@ extension PlanningCycle {
         self.state.rollback(to: start)
         guard !used.isEmpty else { return self.placeAlone(unit) || self.preempting([unit]).isEmpty }
         // A gang that needs none of its own capacity has no right to go first.
-        return !nodes.isDisjoint(with: used) && self.placeAlone(unit)
+        guard !nodes.isDisjoint(with: used) else { return false }
+        guard let closed, used.contains(where: { closed.contains($0) && !nodes.contains($0) }) else {
+            return self.placeAlone(unit)
+        }
+        return self.placeWhole(
+            unit, on: NodeBitset(capacity: self.state.nodeCount) { nodes.contains($0) || !closed.contains($0) })
     }
 
     /// Reserves the node of each stand-in that fits there, now or once the pods that it may wait for are gone.

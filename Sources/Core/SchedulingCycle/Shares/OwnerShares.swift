@@ -12,6 +12,8 @@ struct OwnerShares: Sendable {
     private(set) var podCountByJob: [ControllerKey: Int] = [:]
     /// The number of each owner's pods that wait for devices.
     private(set) var waitingCountByOwner: [String: Int] = [:]
+    /// What the pods that Berth cannot stop will hold once their new nodes have come. Empty without guarantees.
+    private(set) var awaitedThousandthsByOwner: [String: Int] = [:]
     private var small = SmallShares()
     private var spares: [PodState] = []
 
@@ -33,7 +35,15 @@ struct OwnerShares: Sendable {
             self.count(placed: pod, sign: sign)
         } else if pod.node == nil, pod.schedulingPhase == .pending, pod.usesDevices {
             self.waitingCountByOwner.add(sign, to: self.policy.owner(of: pod))
+            self.countIfAwaited(pod, sign: sign)
         }
+    }
+
+    private mutating func countIfAwaited(_ pod: PodState, sign: Int) {
+        guard !self.policy.guarantees.isEmpty, pod.schedulingPhase == .pending, pod.queueStanding == .awaitsNewNode,
+            !pod.yieldsToGuarantees, !pod.isBriefJob
+        else { return }
+        self.awaitedThousandthsByOwner.add(sign * pod.cardThousandths, to: self.policy.owner(of: pod))
     }
 
     /// Adds or removes a pod, whether or not it has a node yet.
@@ -43,6 +53,7 @@ struct OwnerShares: Sendable {
             sign * pod.cardThousandths, to: self.policy.owner(of: pod),
             isFirm: !self.policy.guarantees.isEmpty && !pod.yieldsToGuarantees && !pod.isBriefJob)
         self.small.count(pod, sign: sign)
+        self.countIfAwaited(pod, sign: -sign)
         if !self.policy.guarantees.isEmpty, pod.yieldsAfterJobs {
             self.servingThousandthsByOwner.add(sign * pod.cardThousandths, to: self.policy.owner(of: pod))
         }

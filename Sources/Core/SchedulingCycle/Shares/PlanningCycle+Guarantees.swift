@@ -11,8 +11,8 @@ struct GuaranteeRecord {
     var reclaimSeconds: [DemandUnit.Subject: Int64] = [:]
     /// Workloads for which the borrowers are too few.
     var hopeless: Set<WorkloadKey> = []
-    /// The owners with guaranteed work that may evict borrowers by now, but found no victims.
-    var owedOwners: Set<String> = []
+    /// The owners with guaranteed work that may evict borrowers by now, but found no victims, and its highest priority.
+    var owedOwners: [String: Int] = [:]
     /// The running pods of `countingFirmPods`. Nil until first needed.
     var firmPods: [Int]?
     var surgeThousandths: [Rollout: Int] = [:]
@@ -47,7 +47,7 @@ extension PlanningCycle {
                 guard self.isGuaranteed(unit, shares) else { return false }
                 guard self.serve(guaranteed: unit, first: unit.isNominated ? nil : unreserved, shares) else {
                     if self.rules.reclaimSeconds(of: unit.ticket) ?? .max <= self.rules.now {
-                        self.guarantees.owedOwners.insert(unit.ticket.owner)
+                        self.guarantees.owedOwners.merge([unit.ticket.owner: unit.priority], uniquingKeysWith: max)
                     }
                     return false
                 }
@@ -67,10 +67,21 @@ extension PlanningCycle {
     }
 
     mutating func isGuaranteed(_ unit: DemandUnit, _ shares: OwnerShares) -> Bool {
-        let (size, owner) = (self.leastThousandths(of: unit), unit.ticket.owner)
+        let (size, owner) = (
+            self.leastThousandths(of: unit) + self.awaitedThousandths(before: unit, shares), unit.ticket.owner
+        )
         if shares.guarantees(size, to: owner) { return true }
         guard unit.ticket.goesBeforeJobs, shares.guarantees(size, to: owner, beforeJobs: true) else { return false }
         return self.countingFirmPods(in: shares).guarantees(size, to: owner, beforeJobs: true)
+    }
+
+    /// The part of the owner's share for which machines are coming. If the unit took it, they would stay empty.
+    ///
+    /// A trial has those machines, and counts their pods when they start.
+    func awaitedThousandths(before unit: DemandUnit, _ shares: OwnerShares) -> Int {
+        let isExempt: Bool = unit.hasBoughtNode || unit.ticket.standing == .awaitsNewNode || unit.ticket.loss != nil
+        return isExempt || self.configuration.trial != nil
+            ? 0 : shares.awaitedThousandthsByOwner[unit.ticket.owner] ?? 0
     }
 
     /// - Parameter nodes: These are tried first, so that reservations give way only if they must.

@@ -8,7 +8,8 @@ extension PlanningCycle {
         var jobPodCounts = before.podCountByJob
         var obstacles: [DemandUnit.Subject: Protection] = [:]
         // Loans that cannot be recalled must not keep another owner from its guarantee.
-        let owed: Set<String> = self.guarantees.owedOwners
+        let owners: [String: Int] = self.configuration.trial?.owedOwners ?? self.guarantees.owedOwners
+        let owed: Set<String> = Set(owners.filter { $0.value >= units.first?.priority ?? .max }.keys)
         let brief: Set<DemandUnit.Subject> = Set(
             units.filter { $0.pods.allSatisfy { self.snapshot.pods[$0].isBriefJob } }.map(\.subject))
         for unit in units where !(brief.contains(unit.subject) && owed.isSubset(of: [unit.ticket.owner])) {
@@ -28,6 +29,7 @@ extension PlanningCycle {
             return suits
         }
         var (shares, refusals) = (self.countingFirmPods(in: before), RefusedWorkloads())
+        var counted: [String: Int] = [:]
         before.offerNominatedFirst(units.filter { obstacles[$0.subject] != nil }) { unit in
             let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
             // A pool that the unit cannot use does not make up for the GPUs that it takes.
@@ -44,8 +46,10 @@ extension PlanningCycle {
             } else {
                 needed += self.siblingThousandths(of: unit, podCounts: jobPodCounts, placed: before.podCountByJob)
             }
+            // The awaited pods may be in `shares` already.
+            let awaited: Int = self.awaitedThousandths(before: unit, before) - counted[owner, default: 0]
             guard
-                shares.spares(needed, for: owner, of: total)
+                shares.spares(needed + max(0, awaited), for: owner, of: total)
                     || owed.isEmpty && self.isFormerBorrower(unit, jobPodCounts)
             else {
                 let most: Int = shares.guarantee(of: owner) + shares.unguaranteed(of: total)
@@ -59,6 +63,7 @@ extension PlanningCycle {
                     || refusals.attempt(unit, in: &self.state, { PreemptionSearch.fits(unit.subject, on: &$0) })
             else { return false }
             shares.add(size, to: owner, isFirm: true)
+            if unit.ticket.standing == .awaitsNewNode { counted[owner, default: 0] += size }
             return true
         }
     }

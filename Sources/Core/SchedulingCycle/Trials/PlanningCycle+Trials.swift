@@ -6,12 +6,14 @@ struct TrialTerms: Hashable, Sendable {
     /// The real plan's reservations, each by its first pod.
     let reservations: [PodKey: Reservation]
     let withheld: Set<PodKey>
+    /// See `Plan.owedOwners`. A trial cannot find them, because it looks for no victims.
+    let owedOwners: [String: Int]
 
-    init(_ reservations: [Reservation], withheld: Set<PodKey>) {
+    init(_ reservations: [Reservation], withheld: Set<PodKey>, owedOwners: [String: Int]) {
         self.reservations = Dictionary(reservations.compactMap { held in held.places.first.map { ($0.pod, held) } }) {
             $1
         }
-        self.withheld = withheld
+        (self.withheld, self.owedOwners) = (withheld, owedOwners)
     }
 }
 

@@ -18,6 +18,7 @@ package struct Trial: Sendable {
     let nowSeconds: Int64
     private var reservations: [Reservation] = []
     private var turns: [PodKey: Int] = [:]
+    private var owedOwners: [String: Int] = [:]
 
     /// A trial of a cluster for which no plan has decided anything.
     ///
@@ -37,6 +38,7 @@ package struct Trial: Sendable {
     ) {
         self.init(snapshot, configuration, atSeconds: now)
         self.reservations = plan.reservations.filter { $0.standIn == nil && !$0.cause.isBeingCleared }
+        self.owedOwners = plan.owedOwners
         for (turn, entry) in plan.queue.enumerated() {
             for pod in entry.pods { self.turns[pod] = turn + 1 }
         }
@@ -122,7 +124,7 @@ package struct Trial: Sendable {
     func configuration(_ detail: PlanDetail, withholding withheld: Set<PodKey>) -> PlannerConfiguration {
         var configuration: PlannerConfiguration = self.configuration
         configuration.detail = detail
-        configuration.trial = TrialTerms(self.reservations, withheld: withheld)
+        configuration.trial = TrialTerms(self.reservations, withheld: withheld, owedOwners: self.owedOwners)
         return configuration
     }
 

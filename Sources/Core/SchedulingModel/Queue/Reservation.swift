@@ -37,7 +37,7 @@ package struct Reservation: Hashable, Sendable {
             case .lostMember: "has lost a member"
             case .leaderFirst: "waits for its controller to create its other pods"
             case .admitted: "waits for Kueue to start its pods"
-            case .newNodes: "waits for the other nodes that were bought for it"
+            case .newNodes: "is about to start on new nodes"
             case .moves: "waits for other pods to move"
             case .moved: "has a pod that Berth is moving there"
             case .requeued: "waits for Kueue to admit it again"

@@ -58,7 +58,7 @@ extension PodState {
 
     /// The node that a purchase has planned for this waiting pod. There it goes before the others of its priority.
     ///
-    /// Unlike a nomination, it gives no right to other nodes, and is not written to the pod.
+    /// Unlike a nomination, it gives no right to the nodes that others have reserved, and is not written to the pod.
     package var boughtNode: NodeName? {
         get { self.storage.fields.boxedBoughtNode?.fields }
         set { self.ownStorage().fields.boxedBoughtNode = newValue.map(SharedStorage.init) }

@@ -4,7 +4,7 @@ package import SchedulingModel
 /// The capacity of a `Trial` that no pod uses or holds, divided among gangs that do not fit as a whole.
 ///
 /// It places members one by one and ignores their gang's topology, so a trial must confirm what is built on it.
-package struct FreeRoom {
+package struct UnheldCapacity {
     private let trial: Trial
     private var cycle: PlanningCycle
     private var nodesByDomains: [[TopologyDomain]: NodeBitset] = [:]

@@ -4,12 +4,12 @@ import SchedulingModel
 import TestSupport
 
 /// A `CapacityWorld` that answers launches and bindings by itself. The test decides when each machine joins.
-struct BuyingWorld {
+struct JoiningWorld {
     private(set) var world: CapacityWorld
     private(set) var pods: [ObservedPod]
     private(set) var machines: [ListedMachine] = []
     private var nodes: [NodeState]
-    private let groups: [PodGroup]
+    private var groups: [PodGroup]
     private let pool: NodePool
     private var supply: [OfferingKey: Int]
     private var claims: [String: LaunchClaim] = [:]
@@ -84,6 +84,14 @@ struct BuyingWorld {
         self.pods.append(ObservedPod(state: pod, uid: pod.key.name, version: 1, mechanism: .binding))
         self.world.apply(self.pods.suffix(1).map(Event.podChanged))
         self.settle()
+    }
+
+    /// - Parameter groups: In place of one plain group.
+    mutating func add(gang members: [PodState], groups: [PodGroup]? = nil) {
+        let groups = groups ?? members.prefix(1).compactMap(\.group).map { PodGroup(key: $0, minMember: members.count) }
+        self.groups += groups
+        self.world.apply(groups.map(Event.groupChanged))
+        for member in members { self.add(member) }
     }
 
     /// - Parameter reading: What the new leader makes of a stored claim.

@@ -4,8 +4,8 @@ import TestSupport
 import Testing
 
 @Suite("Purchases follow the rules of the real plan")
-struct PurchaseRuleTests {
-    private typealias World = BuyingWorld
+struct PurchaseTrialTests {
+    private typealias World = JoiningWorld
 
     private static func protected(_ pod: PodState) -> PodState {
         var pod = pod
@@ -21,6 +21,15 @@ struct PurchaseRuleTests {
         world.joinAll()
         #expect(world.machines.count == 1)
         #expect(world.started.count == 1)
+    }
+
+    @Test("a later pod does not use up the guarantee for which a machine is coming")
+    func awaitedShare() {
+        var world = World([Self.protected(World.pod("large"))], maxNodes: 2, guarantees: ["ml": 8, "other": 9])
+        world.add(NodeState.gpu("own", count: 1))
+        world.add(Self.protected(World.pod("small", 1)))
+        world.joinAll()
+        #expect(world.started == ["large"])
     }
 
     @Test("the machine has the size of the pods that may start")
