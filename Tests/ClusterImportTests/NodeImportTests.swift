@@ -53,6 +53,24 @@ struct NodeImportTests {
         #expect(self.node(spec, conditions: conditions)?.taints == expected)
     }
 
+    @Test(
+        "the start of a notice from AKS names the event, and text may follow its date",
+        arguments: [
+            ("VMEventScheduled", "Redeploy Scheduled: DATE. DurationInSeconds: -1. More.", "Redeploy@1772478105"),
+            ("RebootScheduled", "Reboot Scheduled: 2026-03-02T19:01:45Z. Times are GMT.", "Reboot@1772478105"),
+            ("PreemptionScheduled", "Preempt Scheduled: DATE. More.", "Preempt@1772478105"),
+            ("PreemptionScheduled", "Preempt Scheduled: soon.", "Preempt"),
+            ("PreemptionScheduled", "Preempt Started: DATE.", "Preempt"),
+            ("PreemptionScheduled", "SpotRebalanceRecommendation Advisory: DATE.", ""),
+            ("PreemptScheduled", "SpotRebalanceRecommendation Advisory: DATE.", ""),
+            ("PreemptionScheduled", "", ""),
+        ])
+    func notice(type: String, message: String, event: String) {
+        let text: String = message.replacing("DATE", with: "Mon, 02 Mar 2026 19:01:45 GMT")
+        let node: NodeState? = self.node("", conditions: "{type: \(type), status: 'True', message: '\(text)'}")
+        #expect(node?.taints.map(\.value).joined() == event)
+    }
+
     @Test("allocatable counts, not capacity; cpu in thousandths, the rest in base units")
     func allocatable() {
         let node = self.node("", conditions: "")

@@ -21,16 +21,25 @@ enum ScheduledEvent {
             return isShuttingDown ? .scheduledEvent("Shutdown", atSeconds: nil) : nil
         }
         guard condition.status == "True" else { return nil }
-        // The node problem detector of AKS uses the condition `VMEventScheduled` with a message such as `Preempt
-        // Scheduled: Mon, 02 Mar 2026 19:01:45 GMT`. Other agents have one condition for each event, such as
+        // The node problem detector of AKS names the event in the message: `Preempt Scheduled: Mon, 02 Mar 2026
+        // 19:01:45 GMT. …`, and later `Preempt Started`. Other agents have one condition for each event, such as
         // `PreemptScheduled`.
         let message = condition.message ?? ""
+        if message.hasPrefix("SpotRebalanceRecommendation") { return nil }
+        let isOfAKS: Bool = ["VMEventScheduled", "PreemptionScheduled"].contains(condition.type)
         let kind = Self.takingKinds.first { kind in
             condition.type == "\(kind)Scheduled"
-                || condition.type == "VMEventScheduled" && message.hasPrefix("\(kind) Scheduled")
+                || isOfAKS && (message.hasPrefix("\(kind) Scheduled") || message.hasPrefix("\(kind) Started"))
         }
-        guard let kind else { return nil }
-        let time = message.firstRange(of: "Scheduled: ").map { String(message[$0.upperBound...]) }
-        return .scheduledEvent(kind, atSeconds: time.flatMap { HTTPDate.seconds($0) ?? RFC3339.seconds($0) })
+        return kind.map { .scheduledEvent($0, atSeconds: Self.seconds(in: message)) }
+    }
+
+    /// The time after `Scheduled: `, in seconds since 1970. Any text may follow it.
+    private static func seconds(in message: String) -> Int64? {
+        guard let mark = message.firstRange(of: "Scheduled: ") else { return nil }
+        let rest: Substring = message[mark.upperBound...]
+        let word: Substring = rest.prefix { !$0.isWhitespace }
+        return RFC3339.seconds(String(word.last?.isPunctuation == true ? word.dropLast() : word))
+            ?? rest.firstRange(of: "GMT").flatMap { HTTPDate.seconds(String(rest[..<$0.upperBound])) }
     }
 }
