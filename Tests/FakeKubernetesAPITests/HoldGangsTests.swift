@@ -119,6 +119,16 @@ struct HoldGangsTests {
         #expect(try Self.isHeld(Self.pod(labels: "ray.io/cluster: g", limits: "\(resource): '1'")))
     }
 
+    @Test(
+        "the webhook tells AKS not to edit it",
+        arguments: ["manifests/components/pack-gpus/webhook.yaml", "charts/berth/templates/gating.yaml"])
+    func enforcer(file: String) throws {
+        let text: String = try String(contentsOf: Self.root.appendingPathComponent(file), encoding: .utf8)
+        let head: Substring = try #require(text.firstMatch(of: /(?s)kind: MutatingWebhook.*?\nwebhooks:/)).output
+        let annotations: JSONTree? = JSONTree(yaml: Array(head.utf8))?["metadata"]?["annotations"]
+        #expect(annotations?["admissions.enforcer/disabled"]?.string == "true")
+    }
+
     @Test("the chart has the same conditions, with the configured scheduler names and gate")
     func chart() throws {
         let file = Self.root.appendingPathComponent("charts/berth/files/gate-conditions.yaml")

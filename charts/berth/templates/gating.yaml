@@ -15,6 +15,9 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
   name: berth
+  annotations:
+    # Otherwise AKS edits each namespaceSelector, and the next server-side apply conflicts with that.
+    admissions.enforcer/disabled: "true"
 webhooks:
   {{- range $rules }}
   - name: {{ .name }}.berth.dev

@@ -3,6 +3,9 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
   name: berth
+  annotations:
+    # Otherwise AKS edits each namespaceSelector, and the next server-side apply conflicts with that.
+    admissions.enforcer/disabled: "true"
 webhooks:
   - name: pack-gpus.berth.dev
     # While no replica answers, pods get no gate and go to kube-scheduler.
