@@ -126,6 +126,35 @@ struct NeighbourTests {
     }
 
     @Test(
+        "a launch has a value for each label that its pool requires, with or without a pod",
+        arguments: [
+            (LabelRequirement(key: "team", .exists), "0"), (LabelRequirement(key: "team", .isGreater(than: 4)), "5"),
+            (LabelRequirement(key: "team", .isNotIn(["a"])), "none"),
+        ], [true, false])
+    func requiredLabel(example: (requirement: LabelRequirement, value: String), hasPod: Bool) {
+        let pool: NodePool = Self.pool { ($0.openLabels, $0.minNodes) = ([example.requirement], hasPod ? 0 : 1) }
+        var world: CapacityWorld = CapacityWorld(pods: hasPod ? [Self.pod("p")] : [], pool: pool)
+        world.write()
+        #expect(world.written.values.map { $0.labels["team"] ?? "none" } == [example.value])
+    }
+
+    @Test(
+        "no node is bought with a value that its pod excludes",
+        arguments: [
+            (LabelRequirement(key: "team", .isNotIn(["0"])), ["any"]),
+            (LabelRequirement(key: "team", .doesNotExist), []),
+        ])
+    func excludedValue(affinity: LabelRequirement, values: [String]) {
+        let pod: ObservedPod = Self.pod("p") {
+            $0.constraints.requiredNodeAffinity = NodeSelector([NodeSelectorTerm(labels: [affinity])])
+        }
+        var world: CapacityWorld = CapacityWorld(
+            pods: [pod], pool: Self.pool { $0.openLabels = [LabelRequirement(key: "team", .exists)] })
+        world.write()
+        #expect(world.written.values.map { $0.labels["team"] ?? "none" } == values)
+    }
+
+    @Test(
         "after a few refusals of spot, the other types are the last choice",
         arguments: [(1, 6, true, 6), (5, 1, true, 4), (5, 3, true, 4), (5, 1, false, 5)])
     func soldOut(types: Int, zones: Int, hasOnDemand: Bool, refusals: Int) {

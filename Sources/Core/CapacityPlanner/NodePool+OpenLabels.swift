@@ -5,9 +5,16 @@ extension NodePool {
     /// The most sets of values for which one plan buys. Each adds a copy of the pool's offerings.
     fileprivate static let labelSetLimit: Int = 32
 
-    /// The open labels among these.
+    /// The open labels among these whose values the pool allows, and a value for each other label that it requires.
+    /// With any other labels, Karpenter would mark the new node as drifted.
     package func chosenLabels(in labels: [String: String]) -> [String: String] {
-        self.openLabels.reduce(into: [:]) { $0[$1.key] = labels[$1.key] }
+        Dictionary(grouping: self.openLabels, by: \.key).compactMapValues { requirements -> String? in
+            for value in [labels[requirements[0].key], nil] where requirements.allSatisfy({ $0.matches(value: value) })
+            {
+                return value
+            }
+            return Self.value(meeting: requirements)
+        }
     }
 
     /// The values that let all the pods run on one node: one set for each alternative of their node affinities.
@@ -18,11 +25,11 @@ extension NodePool {
         return (0..<max(1, affinities.map(\.count).max() ?? 0)).map { alternative in
             let wanted = selected + affinities.flatMap { $0.prefix(alternative + 1).last?.labels ?? [] }
             var labels: [String: String] = [:]
-            for key in Set(wanted.filter { !$0.matches(value: nil) }.map(\.key))
+            for key in Set((wanted + self.openLabels).filter { !$0.matches(value: nil) }.map(\.key))
             where self.openLabels.contains(where: { $0.key == key }) {
                 labels[key] = Self.value(meeting: (wanted + self.openLabels).filter { $0.key == key })
             }
-            return labels
+            return self.chosenLabels(in: labels)
         }
     }
 
@@ -43,17 +50,19 @@ extension NodePool {
 }
 
 extension [NodePool] {
-    /// The pools with a further copy of their offerings for each set of values that a workload needs.
+    /// The pools with a copy of their offerings for the default values, and for each set that a workload needs.
     ///
     /// - Parameter workloads: Each is a single pod, or the members of a gang. The first ones win if there are too many sets.
     package func labeled(for workloads: @autoclosure () -> [[PodState]]) -> [NodePool] {
         guard self.contains(where: { !$0.openLabels.isEmpty }), case let workloads = workloads() else { return self }
         return self.map { pool in
             guard !pool.openLabels.isEmpty else { return pool }
-            var known: Set<[String: String]> = [[:]]
+            let defaults: [String: String] = pool.chosenLabels(in: [:])
+            var known: Set<[String: String]> = [defaults]
             let sets = workloads.flatMap(pool.labelSets).filter { known.insert($0).inserted }
             var labeled = pool
-            for labels in sets.prefix(NodePool.labelSetLimit) {
+            labeled.offerings = []
+            for labels in [defaults] + sets.prefix(NodePool.labelSetLimit) {
                 for var offering in pool.offerings {
                     offering.template.labels.merge(labels) { $1 }
                     labeled.offerings.append(offering)
