@@ -51,12 +51,12 @@ struct OtherSchedulerTests {
         #expect(plan.warnings.contains("UnappliedQueues") == warns)
     }
 
-    @Test("a launch of SkyPilot is named if it starts in part", arguments: [(4, false), (8, true), (9, false)])
-    func launch(gpus: Int, warns: Bool) {
+    @Test("a launch of SkyPilot starts whole or not at all", arguments: [(4, 2), (8, 0)])
+    func launch(gpus: Int, placedCount: Int) {
         let pods = ["head", "worker"].map {
             SmallPlan.consumer($0, "nvidia.com/gpu: \(gpus)", metadata: "labels: {skypilot-cluster-name: train}")
         }
-        #expect(SmallPlan([Self.node] + pods).warnings.contains("PartialLaunch") == warns)
+        #expect(SmallPlan([Self.node] + pods).placed.count == placedCount)
     }
 
     @Test("a quota on HAMi's memory counts each card", arguments: [(1, true), (2, false)])

@@ -39,6 +39,12 @@ extension GangConvention {
             .pod("a", labels: "{scheduling.x-k8s.io/pod-group: other}", annotations: "{berth.dev/pod-group: g}"),
             "ml/g: berth min 1; pods a=0"),
         GangConvention(
+            "SkyPilot; the first pod of a launch is a gang already, and the older label counts",
+            .pod("a-head", labels: "{skypilot-cluster-name: a}")
+                + .pod("a-worker1", labels: "{skypilot-cluster-name: a}")
+                + .pod("b-head", labels: "{skypilot-cluster: b}"),
+            "ml/a: skyPilot min 2; pods a-head=0 a-worker1=1", "ml/b: skyPilot min 1; pods b-head=0"),
+        GangConvention(
             "coscheduling PodGroup; more needed than there are; wish on the PodGroup",
             """
             apiVersion: scheduling.x-k8s.io/v1alpha1

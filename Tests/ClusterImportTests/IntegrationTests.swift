@@ -68,8 +68,8 @@ struct IntegrationTests {
     func gangRules() {
         let rules = GangRule.all
         #expect(Set(rules.map(\.source)).count == rules.count)
-        // The pods of this rule start one by one, so no gate holds them.
-        #expect(rules.filter(\.markers.isEmpty).map(\.source) == [.computeDomain])
+        // SkyPilot ends a partial launch itself, and the pods of a ComputeDomain start one by one.
+        #expect(rules.filter(\.markers.isEmpty).map(\.source) == [.skyPilot, .computeDomain])
         #expect(rules.drop { !$0.isInferred }.map(\.source) == GangRule.inferred.map(\.source))
     }
 

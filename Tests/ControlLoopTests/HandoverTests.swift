@@ -60,6 +60,25 @@ struct HandoverTests {
         #expect(world.handedOver.isEmpty)
     }
 
+    @Test("a launch of unknown size loses its gate only if no second pod has come", arguments: [1, 2], [false, true])
+    func lonePod(count: Int, hasWaited: Bool) {
+        var loop: ControlLoop = ControlLoop(configuration: CapacityWorld.configuration())
+        loop.use(OtherAutoscaler(name: "Karpenter", pools: [OtherAutoscaler.Pool()]))
+        var group: PodGroup = PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: count)
+        (group.isMinimumDeclared, group.hasFixedSize) = (false, true)
+        let pods: [Event] = (0..<count).map {
+            .podChanged(
+                ObservedPod(state: .gpu("p\($0)", count: 8, group: "g"), uid: "p\($0)", version: 1, mechanism: .gate))
+        }
+        func handedOverCount(_ events: [Event], at time: Int64) -> Int {
+            loop.drive(events, atMillis: time) { $0.step($1, atMillis: time).cleanups }
+                .count { $0.kind == .handOver(to: "Karpenter") }
+        }
+        let cluster: ObservedCluster = ObservedCluster(nodes: [.gpu("n", count: 4)], pods: [], groups: [])
+        #expect(handedOverCount([.leadershipGained, .observed(cluster), .groupChanged(group)] + pods, at: 0) == 0)
+        #expect(handedOverCount([.tick], at: hasWaited ? 30_000 : 4000) == (hasWaited && count == 1 ? 1 : 0))
+    }
+
     @Test("a gang keeps its gates")
     func gang() {
         var world = World()

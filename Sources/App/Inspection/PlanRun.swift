@@ -419,15 +419,10 @@ extension PlanWarning {
 }
 
 extension InputDoubt {
-    /// Whether the warning matters. Missing pods matter only if there is something to place. A launch matters only
-    /// if it would start in part.
+    /// Whether the warning matters. Missing pods matter only if there is something to place.
     fileprivate func concerns(_ plan: Plan) -> Bool {
         if self.code == .cardsOfAgent {
             return !Set(self.objects).isDisjoint(with: plan.pending.map { "Pod \($0.pod)" })
-        }
-        if self.code == .partialLaunch {
-            let members = Set(self.objects)
-            return (1..<max(1, members.count)).contains(plan.pending.count { members.contains("Pod \($0.pod)") })
         }
         return self.code != .missingPods || !plan.assignments.isEmpty || !plan.pending.isEmpty
     }

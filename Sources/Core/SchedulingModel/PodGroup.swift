@@ -7,7 +7,7 @@ public struct PodGroup: Hashable, Sendable {
     /// How the membership was declared. Only for messages; decisions never depend on it.
     public enum Source: String, Hashable, Sendable {
         case berth, schedulerPlugins, volcano, kubernetes, kueue, koordinator, kai, leaderWorkerSet, jobSet, kubeflow
-        case ray, job, yunikorn, workload, grove, disaggregatedSet, inferenceService, computeDomain
+        case ray, job, yunikorn, workload, grove, disaggregatedSet, inferenceService, computeDomain, skyPilot
     }
 
     public var key: PodGroupKey
@@ -69,6 +69,12 @@ public struct PodGroup: Hashable, Sendable {
 }
 
 extension PodGroup {
+    /// Whether this is a gang only because its one pod might have been the first of several.
+    package var isLonePod: Bool {
+        self.parent == nil && self.hasFixedSize && !self.isMinimumDeclared && self.minMember == 1
+            && self.requiredAxis == nil
+    }
+
     /// An axis on which all members must be in one domain.
     package var requiredAxis: TopologyAxis? { self.topology.first(where: \.isRequired)?.axis ?? self.exclusiveAxis }
 }

@@ -17,7 +17,8 @@ extension PlanReport {
         guard let autoscaler, !configuration.buysNodes else { return }
         let hidden = self.plan.pending.filter { pending in
             guard pending.reason.isForLackOfNodes, let index = self.snapshot.podIndex(of: pending.pod),
-                case let pod = self.snapshot.pods[index], pod.group != nil || pod.asksForShare,
+                case let pod = self.snapshot.pods[index],
+                pod.group.map({ self.snapshot.group($0)?.isLonePod != true }) == true || pod.asksForShare,
                 autoscaler.mayServe(pod),
                 let object = object(ManifestObject.Key(namespace: pod.key.namespace, name: pod.key.name))
             else { return false }

@@ -20,7 +20,7 @@ struct Handovers {
             (purchases?.unserved ?? []).filter { [.noOfferingFits, .needsNoAccelerator].contains($0.reason) }.map(\.pod)
         )
         let candidates = plan.pending.compactMap { pending -> PodState? in
-            guard pending.group == nil, pending.reason.isForLackOfNodes, let pod = self.view.pods[pending.pod],
+            guard self.isSingle(pending), pending.reason.isForLackOfNodes, let pod = self.view.pods[pending.pod],
                 pod.mechanism == .gate, self.view.templates.pools.isEmpty || unfit.contains(pending.pod),
                 !pod.state.asksForShare, self.autoscaler.mayServe(pod.state)
             else { return nil }
@@ -40,6 +40,10 @@ struct Handovers {
             }
         }
         return Set(free.flatMap(\.value).map(\.key))
+    }
+
+    private func isSingle(_ pending: PendingPod) -> Bool {
+        pending.group.map { self.view.groups[$0]?.isLonePod == true } ?? true
     }
 
     /// The candidates that would take their owners above their guarantees. Pods that have lost their gate count as placed.

@@ -5,10 +5,8 @@ import SchedulingModel
 extension IncrementalImporter {
     /// - Parameter others: The objects of kinds that Berth does not read.
     func unmetExpectations(besides others: [ManifestObject]) -> [InputDoubt] {
-        let all = self.pods.values.flatMap(\.values)
-        let pending = all.filter { $0.state?.schedulingPhase == .pending }
-        return self.unappliedQueues(pending, others) + Self.unservedShares(pending) + Self.launches(all)
-            + self.podsBesideHAMi(pending)
+        let pending = self.pods.values.flatMap(\.values).filter { $0.state?.schedulingPhase == .pending }
+        return self.unappliedQueues(pending, others) + Self.unservedShares(pending) + self.podsBesideHAMi(pending)
     }
 
     private static func titles(_ pods: [TrackedPod]) -> [String] { pods.map { "Pod \($0.key)" }.sorted() }
@@ -81,25 +79,5 @@ extension IncrementalImporter {
             doubts.append(InputDoubt(.unservedShares, message, objects: gated))
         }
         return doubts
-    }
-
-    /// One warning for each launch of SkyPilot with several pods that are no gang. It applies only if the plan leaves a
-    /// part of them pending.
-    private static func launches(_ pods: [TrackedPod]) -> [InputDoubt] {
-        var launches: [String: [TrackedPod]] = [:]
-        for pod in pods {
-            guard let state = pod.state, state.group == nil, !state.isTerminating,
-                state.node != nil || state.schedulingPhase == .pending,
-                let name = state.labels["skypilot-cluster-name"] ?? state.labels["skypilot-cluster"]
-            else { continue }
-            launches["\(pod.key.namespace)/\(name)", default: []].append(pod)
-        }
-        return launches.filter { $0.value.count > 1 }.sorted { $0.key < $1.key }.map { name, members in
-            let message =
-                "only a part of SkyPilot's launch \(name) gets nodes, and holds them idle until all \(members.count) "
-                + "pods run; to start them together, give them the annotations berth.dev/pod-group and "
-                + "berth.dev/min-member: \"\(members.count)\""
-            return InputDoubt(.partialLaunch, message, objects: self.titles(members))
-        }
     }
 }

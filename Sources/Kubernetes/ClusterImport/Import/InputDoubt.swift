@@ -41,7 +41,7 @@ public struct InputDoubt: Hashable, Sendable {
         case matchingGuarantees = "MatchingGuarantees"
         /// Pods declare a part of a GPU, but nothing will give them the card.
         case unservedShares = "UnservedShares"
-        /// Only some pods of a launch of SkyPilot get a node.
+        /// Never reported, because a launch of SkyPilot is a gang. The case stays for code that names it.
         case partialLaunch = "PartialLaunch"
         /// Pods that Berth binds itself wait, and cannot use the cards that HAMi shares.
         case cardsOfAgent = "CardsOfAgent"

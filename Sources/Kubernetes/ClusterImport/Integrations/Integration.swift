@@ -17,6 +17,7 @@ struct Integration: Sendable {
         .koordinator,
         .kai,
         .yuniKorn,
+        .skyPilot,
         .grove,
         .disaggregatedSet,
         .kServe,
