@@ -11,14 +11,7 @@ and the figures are scaled back. Both programs' fixed timers are not scaled, and
 After each run, `berth compare` predicts Berth's bill from that run's history. The exit code is 1 if a program fails,
 or if work or machines are left.
 
-The executable is Karpenter 1.13 with its kwok provider, with unchanged decisions and timers. A stock build does not
-work. The executable must:
-
-  - serve its metrics and health probes on loopback only;
-  - name its node class EC2NodeClass of karpenter.k8s.aws/v1, because only then does Berth use its catalogue. The
-    class keeps kwok's spec.nodeRegistrationDelay, and is ready without further steps;
-  - label machines with karpenter.k8s.aws/instance-family;
-  - give a node its type's capacity and its own host name label, and register it without GPUs.
+The executable is Karpenter 1.13 with a kwok provider that stands in for AWS; the stock one does not.
 
 The script needs PyYAML. etcd, kube-apiserver, kube-controller-manager, kube-scheduler and helm come from the
 folder in KUBERNETES_BIN, or else from PATH.

@@ -29,7 +29,7 @@ def arguments() -> argparse.Namespace:
 
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("berth", type=absolute, help="Berth's executable")
-    parser.add_argument("kueue", type=absolute, help="Kueue's executable, from `go build ./cmd/kueue`")
+    parser.add_argument("kueue", type=absolute, help="the executable of Kueue 0.19")
     parser.add_argument("source", type=absolute, help="Kueue's repository, for its manifests")
     commands = parser.add_subparsers(dest="command", required=True)
     guide = commands.add_parser("guide", help="follow the guide, with a simulated Karpenter")

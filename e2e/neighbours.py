@@ -1,13 +1,9 @@
 #!/usr/bin/env python3
 """Checks on a real control plane that `berth controller` does no harm to a real Karpenter or cluster-autoscaler.
 
-Build the neighbour with its kwok provider, whose machines are only Node objects:
-
-    karpenter, in kubernetes-sigs/karpenter 1.13:             go build -o PROGRAM ./kwok
-    autoscaler, in cluster-autoscaler/ of autoscaler 1.36:    go build -o PROGRAM -tags kwok .
-
-Karpenter serves its metrics and probes on all addresses. To keep them on loopback, put 127.0.0.1 before the two ports
-in pkg/operator/operator.go. The control plane's programs and kubectl come from KUBERNETES_BIN, or else from PATH.
+The neighbour is Karpenter 1.13 or cluster-autoscaler 1.36 with its kwok provider, whose machines are only Node objects.
+The control plane's programs and kubectl come from KUBERNETES_BIN, or else from PATH.
+Karpenter serves its metrics and probes on all addresses.
 """
 
 import argparse
@@ -33,8 +29,8 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("bin", type=path, help="the folder with the built berth")
     parser.add_argument("neighbour", choices=NEIGHBOURS)
-    parser.add_argument("program", type=path, help="the built neighbour")
-    parser.add_argument("source", type=path, help="the folder in which it was built, for its CustomResourceDefinitions")
+    parser.add_argument("program", type=path, help="the neighbour's executable")
+    parser.add_argument("source", type=path, help="the neighbour's source, for its CustomResourceDefinitions")
     parser.add_argument("plays", nargs="*", help="default: all")
     options = parser.parse_args()
     plays = NEIGHBOURS[options.neighbour]
