@@ -38,7 +38,7 @@ struct WorkloadExpansionTests {
             GangWorld(WorkloadManifests.all).lines == [
                 "hpc/allreduce: kubeflow min 4 of 4; pods allreduce-worker-0=0 allreduce-worker-1=1 allreduce-worker-2=2 allreduce-worker-3=3",
                 "ml/elastic-vit: kubeflow min 2 of 4; pods elastic-vit-worker-0=0 elastic-vit-worker-1=1 elastic-vit-worker-2=2 elastic-vit-worker-3=3",
-                "ml/pretrain: jobSet min 2 of 2",
+                "ml/pretrain: jobSet min 2 of 2, zone required",
                 "ml/pretrain/pretrain-workers-0: jobSet min 4 of 4, rack required, exclusive rack; pods pretrain-workers-0-0=0 pretrain-workers-0-1=1 pretrain-workers-0-2=2 pretrain-workers-0-3=3",
                 "ml/pretrain/pretrain-workers-1: jobSet min 4 of 4, rack required, exclusive rack; pods pretrain-workers-1-0=4 pretrain-workers-1-1=5 pretrain-workers-1-2=6 pretrain-workers-1-3=7",
                 "ray/batch: ray min 3 of 3",

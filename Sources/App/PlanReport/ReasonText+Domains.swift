@@ -27,6 +27,14 @@ extension ReasonText {
             + "\(AmountText.count(most, "usable GPU")); or "
     }
 
+    /// A suffix that says why a gang needs one zone although its manifest may not say so. Empty for other reasons.
+    func zoneForEFA(_ pending: PendingPod) -> String {
+        guard let axis = pending.evidence.domains.first?.domain.axis else { return "" }
+        let keys: [PodGroupKey?] = [pending.evidence.subgroup, pending.group, self.pods([pending.pod]).first?.group]
+        return keys.contains { $0.flatMap(self.snapshot.group)?.efaZoneAxis == axis }
+            ? "; EFA works only within one zone" : ""
+    }
+
     /// Whether the gang fits if it may spread, and a domain has enough devices for it that are not all idle.
     func waitsForBusyDomain(_ pending: PendingPod) -> Bool {
         guard case .widenTopology? = pending.fix, let best = Self.bestDomain(of: pending) else { return false }

@@ -146,7 +146,7 @@ struct ReasonText: Sendable {
         }
         return Self.rolloutCause(pending) + cause + details + self.probation(pending) + self.spare(pending)
             + self.stuckPod(inTheWayOf: pending) + (partial == nil ? self.gangShortage(pending) : "")
-            + self.protection(pending)
+            + self.protection(pending) + self.zoneForEFA(pending)
     }
 
     /// A prefix for a pod that lacks capacity only because the old pods of its own workload hold it.

@@ -111,6 +111,12 @@ extension FixSearch {
         let nodes = placed.map { self.snapshot.nodes[$0] }
         // A wider level does not help TPU pods, because hosts of different slices cannot work as one slice.
         if nodes.contains(where: { $0.slice != nil }) { return nil }
+        // Nor do several zones help pods with EFA.
+        for group in self.state.groups.subtree(of: top) {
+            guard let zone = self.state.groups.groups[group].efaZoneAxis else { continue }
+            let used: [Int] = self.state.groups.pods(below: group).compactMap { self.state.node(of: $0) }
+            if Set(used.map { self.snapshot.nodes[$0].domain(on: zone) }).count > 1 { return nil }
+        }
         let axes = self.snapshot.topology.levels.indices.reversed().map(TopologyAxis.level)
         let widest = axes.first { axis in Set(nodes.map { $0.domain(on: axis) }).count == 1 }
         // If widening the gang's own constraint is not enough, the constraints of its subgroups are the cause.

@@ -33,6 +33,9 @@ public struct PodGroup: Hashable, Sendable {
     package var isEvictedSingly = false
     /// Whether the group requires an NVLink domain only because its members claim channels of a ComputeDomain.
     package var isNVLinkInferred = false
+    /// The zone's axis if members request EFA, and so cannot work across zones. `topology` then requires the zone or a
+    /// part of it.
+    package var efaZoneAxis: TopologyAxis?
     /// Whether the members are a group only to be placed near each other. Each one preempts for itself.
     package var hasIndependentMembers = false
     /// For a top-level group: how many further nodes of its domain are kept for the successors of lost members.

@@ -20,6 +20,7 @@ struct GangNode {
     var hasFixedSize = false
     var isEvictedWhole = false
     var isNVLinkInferred = false
+    var efaZoneAxis: TopologyAxis?
     var spareNodes = 0
     var topologyWait = TopologyWait.none
     var children: [GangNode] = []

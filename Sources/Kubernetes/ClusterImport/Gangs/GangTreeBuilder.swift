@@ -52,7 +52,16 @@ struct GangTreeBuilder {
         // A launcher waits for the gang of its workers, even if there is only one.
         let isAwaited = member.metadata.controller?.kind == "MPIJob"
         guard !(isAlone && self.identity.source.isInferred) || root.isBoundToDomain || isAwaited else { return nil }
+        if !isAlone { self.addZoneForEFA(to: &root, workload: rule?.source) }
         return root
+    }
+
+    private func addZoneForEFA(to root: inout GangNode, workload: PodGroup.Source?) {
+        // Pods that may start one by one are independent, except in an elastic training job or a Ray cluster.
+        guard root.requestsEFA, root.podMinimum > 1 || workload == .kubeflow || workload == .ray,
+            let key = self.conventions.catalog.objects.efaZoneLabelKey(in: self.conventions.topology)
+        else { return }
+        root.requireZoneForEFA(labelKey: key, axis: self.conventions.topology.axis(ofLabel: key))
     }
 
     private func addTopology(to node: inout GangNode) {

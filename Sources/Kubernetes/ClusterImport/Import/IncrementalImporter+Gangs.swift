@@ -240,6 +240,7 @@ private struct GangResolution {
         group.topologyWait = node.topologyWait
         group.isEvictedWhole = node.isEvictedWhole
         group.isNVLinkInferred = node.isNVLinkInferred
+        group.efaZoneAxis = node.efaZoneAxis
         group.hasIndependentMembers = source == .computeDomain
         self.groups.append(group)
         for member in node.members { self.memberships[member.pod.key] = (key, member.rank) }

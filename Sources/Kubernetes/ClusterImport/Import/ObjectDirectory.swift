@@ -143,6 +143,14 @@ final class ObjectDirectory {
         return self.interconnects.largestNVLinkNodeCount
     }
 
+    /// The zone label that every node with EFA has, preferably that of a level. Without such nodes, only that of a level.
+    func efaZoneLabelKey(in topology: Topology) -> String? {
+        self.note(InterconnectIndex.efaDependency)
+        let keys: [String]? = self.interconnects.efaZoneLabelKeys
+        return topology.levels.map(\.labelKey).first(where: (keys ?? TopologyPreset.zone.labelKeys).contains)
+            ?? keys?.first
+    }
+
     /// The syntax error in a CEL device selector; nil if the selector can be parsed. The result is cached.
     func problem(ofSelector text: String) -> DeviceClaim.Problem? {
         if let known = self.knownSelectors[text] { return known }

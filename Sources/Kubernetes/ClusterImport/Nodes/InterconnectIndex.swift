@@ -22,15 +22,32 @@ struct TPUHost: Equatable {
     }
 }
 
-/// The TPU hosts and NVLink domains of the cluster, from which some gangs get their constraints.
+/// The TPU hosts, NVLink domains and EFA nodes of the cluster, from which some gangs get their constraints.
 struct InterconnectIndex {
     static let tpuDependency = Dependency("TPU hosts")
     static let nvlinkDependency = Dependency("the largest NVLink domain")
+    static let efaDependency: Dependency = Dependency("the zone labels of nodes with EFA")
 
     private(set) var tpuHosts: [String: TPUHost] = [:]
     private var nodeCountByNVLinkDomain: [String: Int] = [:]
     /// 0 if no node names its NVLink domain.
     private(set) var largestNVLinkNodeCount = 0
+    private var efaNodeCount: Int = 0
+    private var efaNodeCountByZoneLabelKey: [String: Int] = [:]
+
+    /// The zone labels that every node with EFA has; nil if there is no such node.
+    var efaZoneLabelKeys: [String]? {
+        guard self.efaNodeCount > 0 else { return nil }
+        return TopologyPreset.zone.labelKeys.filter { self.efaNodeCountByZoneLabelKey[$0] == self.efaNodeCount }
+    }
+
+    private mutating func countEFA(of node: NodeState?, by delta: Int) {
+        guard let node, node.allocatable[.efa] > 0 else { return }
+        self.efaNodeCount += delta
+        for key in TopologyPreset.zone.labelKeys where node.labels[key]?.isEmpty == false {
+            self.efaNodeCountByZoneLabelKey[key, default: 0] += delta
+        }
+    }
 
     /// - Returns: The dependencies that changed.
     mutating func replace(_ old: NodeState?, by new: NodeState?, named name: String) -> [Dependency] {
@@ -40,6 +57,10 @@ struct InterconnectIndex {
             self.tpuHosts[name] = host
             changed.append(Self.tpuDependency)
         }
+        let zoneKeys: [String]? = self.efaZoneLabelKeys
+        self.countEFA(of: old, by: -1)
+        self.countEFA(of: new, by: 1)
+        if zoneKeys != self.efaZoneLabelKeys { changed.append(Self.efaDependency) }
         guard old?.nvlinkDomain != new?.nvlinkDomain else { return changed }
         if let domain = old?.nvlinkDomain {
             let count = self.nodeCountByNVLinkDomain[domain, default: 0] - 1
