@@ -56,6 +56,7 @@ extension PlanReport {
         self.reviewServices(hasPools: !settings.pools.isEmpty) { saving.perHour(leaving: $0) }
         self.warnings += PlanWarning.ofGuarantees(
             settings.planner.queue, preempts: settings.planner.preempts, in: published.snapshot)
+        self.warnings += PlanWarning.ofReservations(published.purchases?.purchases ?? [], from: settings.pools)
         self.extendNewNodesToGangs()
     }
 
