@@ -2,10 +2,12 @@
 
 Karpenter's own provider for tests, kwok, cannot report a shortage. The steps follow the package
 pkg/controllers/nodeclaim/lifecycle. The stand-in neither buys for pods nor consolidates.
+The nodes of one of Berth's launches join one by one, in a seeded order. Launches do not wait for each other.
 """
 
 import contextlib
 import http.client
+import random
 import threading
 import time
 
@@ -16,10 +18,11 @@ from simulated_kubelets import NODES, PODS, is_standing, node
 
 CAPACITY_TYPE = "karpenter.sh/capacity-type"
 FINALIZER = "karpenter.sh/termination"
+JOIN_GAP_SECONDS: float = 2
 
 
 class KarpenterStandIn:
-    def __init__(self, plane: RealPlane) -> None:
+    def __init__(self, plane: RealPlane, seed: int = 0) -> None:
         self.plane = plane
         self.spot_capacity = 0
         self.launched: list[str] = []
@@ -29,6 +32,9 @@ class KarpenterStandIn:
         self.machines: dict[str, str] = {}
         """The capacity types of the machines that exist, by their claims."""
         self.boot_ends: dict[str, float] = {}
+        self.chance: random.Random = random.Random(seed)
+        self.launches: dict[str, list[str]] = {}
+        """The claims of each launch."""
         threading.Thread(target=self.run, daemon=True).start()
 
     def run(self) -> None:
@@ -76,8 +82,19 @@ class KarpenterStandIn:
             return
         self.patch(f"{CLAIMS}/{name}", metadata={"labels": labels})
         self.report(name, ["Launched"], providerID=f"kwok://{name}")
-        self.machines[name], self.boot_ends[name] = labels[CAPACITY_TYPE], time.monotonic() + BOOT_SECONDS
+        self.machines[name] = labels[CAPACITY_TYPE]
         self.launched.append(labels[CAPACITY_TYPE])
+        self.plan_boot(name, claim["metadata"].get("labels", {}).get("berth.dev/launch", name))
+
+    def plan_boot(self, name: str, launch: str) -> None:
+        """Gives the machine the last turn of its launch, and swaps that with the turn of any machine that boots."""
+        now: float = time.monotonic()
+        ends: dict[str, float] = self.boot_ends
+        peers: list[str] = self.launches.setdefault(launch, [])
+        ends[name] = max([now + BOOT_SECONDS, *(ends[peer] + JOIN_GAP_SECONDS for peer in peers)])
+        peers.append(name)
+        other: str = self.chance.choice([peer for peer in peers if ends[peer] > now])
+        ends[name], ends[other] = ends[other], ends[name]
 
     def register(self, name: str, claim: Object) -> None:
         labels = claim["metadata"]["labels"] | {"karpenter.sh/registered": "true", "karpenter.sh/initialized": "true"}

@@ -4,10 +4,12 @@ import Primitives
 extension FakeAPIServer {
     // MARK: Deterministic choices
 
-    /// SplitMix64, so that a seed gives the same UIDs on every machine.
-    mutating func nextRandom() -> UInt64 {
-        self.uidState &+= 0x9e37_79b9_7f4a_7c15
-        var value = self.uidState
+    mutating func nextRandom() -> UInt64 { Self.nextRandom(&self.uidState) }
+
+    /// SplitMix64, so that a seed gives the same numbers on every machine.
+    static func nextRandom(_ state: inout UInt64) -> UInt64 {
+        state &+= 0x9e37_79b9_7f4a_7c15
+        var value = state
         value = (value ^ (value >> 30)) &* 0xbf58_476d_1ce4_e5b9
         value = (value ^ (value >> 27)) &* 0x94d0_49bb_1331_11eb
         return value ^ (value >> 31)

@@ -6,6 +6,8 @@ import KubernetesAPI
 /// of a node, such as `cpu=96,nvidia.com/gpu=8`. `fake-apiserver.berth.dev/capacity` contains the number of available
 /// machines per zone, such as `us-east-1a=2`.
 ///
+/// The nodes of one of Berth's launches join one per second, in a seeded order. Launches do not wait for each other.
+///
 /// If there is no capacity for a claim, the claim gets a warning event and is deleted, as in the real Karpenter. Call
 /// `step` regularly. The result depends only on the server's objects and clock.
 public struct SimulatedKarpenter: Sendable {
@@ -14,22 +16,34 @@ public struct SimulatedKarpenter: Sendable {
     private static let group = "karpenter.k8s.aws"
     private static let finalizer = "karpenter.sh/termination"
 
-    /// The time from a machine's launch until its node registers, in seconds.
+    /// The least time from a machine's launch until its node registers, in seconds.
     public var bootSeconds: Int64
     private var launchedAt: [String: Int64] = [:]
     private var count = 0
+    private var randomState: UInt64 = 0
+    /// When the latest node of each launch joined.
+    private var joinedAt: [String: Int64] = [:]
 
     public init(bootSeconds: Int64 = 1) { self.bootSeconds = bootSeconds }
 
     public mutating func step(_ server: inout FakeAPIServer) {
+        var booted: [String: [JSONTree]] = [:]
         for claim in server.objects(kind: "NodeClaim") {
             if claim[path: ["metadata", "deletionTimestamp"]] != nil {
                 Self.end(claim, &server)
             } else if claim[path: ["status", "providerID"]] == nil {
                 self.launch(claim, &server)
-            } else if claim[path: ["status", "nodeName"]] == nil {
-                self.register(claim, &server)
+            } else if claim[path: ["status", "nodeName"]] == nil,
+                server.now() - (self.launchedAt[Self.name(claim)] ?? 0) >= self.bootSeconds
+            {
+                let launch: String =
+                    claim[path: ["metadata", "labels", "berth.dev/launch"]]?.string ?? Self.name(claim)
+                booted[launch, default: []].append(claim)
             }
+        }
+        for (launch, claims) in booted.sorted(by: { $0.key < $1.key }) where self.joinedAt[launch] != server.now() {
+            self.joinedAt[launch] = server.now()
+            self.register(claims[Int(FakeAPIServer.nextRandom(&self.randomState) % UInt64(claims.count))], &server)
         }
     }
 
@@ -60,10 +74,7 @@ public struct SimulatedKarpenter: Sendable {
 
     private func register(_ claim: JSONTree, _ server: inout FakeAPIServer) {
         let (name, provider) = (Self.name(claim), claim[path: ["status", "providerID"]]?.string ?? "")
-        let launched = self.launchedAt[name] ?? 0
-        guard server.now() - launched >= self.bootSeconds, let nodeClass = Self.nodeClass(of: claim, server) else {
-            return
-        }
+        guard let nodeClass = Self.nodeClass(of: claim, server) else { return }
         let node = "node-" + (provider.split(separator: "/").last.map(String.init) ?? name)
         var labels = claim[path: ["metadata", "labels"]] ?? [:]
         for key in ["node.kubernetes.io/instance-type", "topology.kubernetes.io/zone", "karpenter.sh/capacity-type"] {
