@@ -38,6 +38,7 @@ extension Auditor {
                 if pod.group != nil, let gang = held.workload.gang, Self.lacksOnlyExtraMembers(gang, in: placements) {
                     continue
                 }
+                if held.cause == .newNodes, Self.mayPassPurchase(pod, in: placements) { continue }
                 self.report("\(target.key) takes the capacity of \(standIn.key) on \(node.name), at \(now)")
             }
         }
@@ -93,5 +94,20 @@ extension Auditor {
         where world.now - since > Self.patienceMillis {
             self.report("\(doubt), since \(since)")
         }
+    }
+}
+
+extension Auditor {
+    /// Whether the pod's service has no replica left, or its team stays within its guarantee.
+    fileprivate static func mayPassPurchase(_ pod: PodState, in placements: PublishedPlan) -> Bool {
+        guard pod.replica?.loss != .last else { return true }
+        let label: String = SimulatedWorkload.teamLabel
+        guard let guarantee = pod.labels[label].flatMap({ ChaosWorld.guarantees[$0] }) else { return false }
+        // A service fills the guarantee before jobs do.
+        let held: [PodState] = placements.snapshot.pods.filter {
+            $0.node != nil && !$0.isTerminating && $0.labels[label] == pod.labels[label]
+                && ($0.runTime.isService || !pod.runTime.isService)
+        }
+        return held.reduce(pod.cardThousandths) { $0 + $1.cardThousandths } <= 1000 * guarantee
     }
 }

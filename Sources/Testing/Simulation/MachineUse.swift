@@ -52,6 +52,13 @@ struct MachineUse {
         if !Self.harmlessFaults.contains(where: fault.starts(with:)) { self.lastFaultMillis = now }
     }
 
+    /// Whether a pod of the order has started sooner, on what other work has left of a node.
+    private static func hasFilledGap(_ order: Order, _ world: ChaosWorld) -> Bool {
+        order.pods.compactMap { world.store.pods[$0]?.state.node }.contains { node in
+            world.store.workPods(on: node).contains { !order.pods.contains($0.key) }
+        }
+    }
+
     /// Call it when the machine ends.
     func finding(about machine: SimulatedCloud.Instance, _ world: ChaosWorld) -> String? {
         guard let order = self.orders[machine.token], !self.usedNodes.contains(NodeName(machine.id.rawValue)),
@@ -65,7 +72,9 @@ struct MachineUse {
         let hasLaterWork: Bool = world.store.pods.values.contains {
             $0.state.usesDevices && !order.knownPods.contains($0.key)
         }
-        guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasWorkEnded, !hasLaterWork else { return nil }
+        guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasWorkEnded, !hasLaterWork,
+            !Self.hasFilledGap(order, world)
+        else { return nil }
         let fate: String = order.pods.allSatisfy(self.startedPods.contains) ? "had other nodes" : "did not start"
         return "no pod has used \(machine.id) of \(machine.token): \(order.pods) \(fate), at \(world.now)"
     }
