@@ -22,7 +22,12 @@ struct JoiningWorld {
         NodeOffering(
             pool: "gpus", key: OfferingKey(instanceType: "box-\(gpus)", zone: zone, capacityType: type),
             pricePerHourMicroUSD: type == .reserved ? 0 : Int64(gpus) * 1_000_000 + 100_000,
-            template: .gpu("template", count: gpus, labels: [self.zoneKey: zone, NodePool.label: "gpus"]))
+            template: .gpu(
+                "template", count: gpus,
+                labels: [
+                    self.zoneKey: zone, NodePool.label: "gpus", "node.kubernetes.io/instance-type": "box-\(gpus)",
+                    "karpenter.sh/capacity-type": type.rawValue,
+                ]))
     }
 
     static func pod(_ name: String, _ gpus: Int = 8, age: Int64 = 0, group: String? = nil) -> PodState {
@@ -67,6 +72,7 @@ struct JoiningWorld {
     mutating func join(_ machine: ListedMachine) {
         guard var node = self.pool.offerings.first(where: { $0.key == machine.offering })?.template else { return }
         (node.name, node.providerID) = (NodeName(machine.id.rawValue), "sim:///\(machine.id)")
+        node.creationSeconds = (self.configuration.epochMillis + self.world.now) / 1000
         self.add(node)
     }
 
@@ -127,6 +133,8 @@ struct JoiningWorld {
     }
 
     private mutating func launch(_ claim: LaunchClaim) -> PoolResult {
+        let known = self.machines.filter { $0.token == claim.token }
+        guard known.isEmpty else { return .launched(known.map(\.id)) }
         let count = min(claim.count, self.supply[claim.offering] ?? .max)
         guard count >= claim.minCount else { return .refused(.noCapacity) }
         self.supply[claim.offering]? -= count

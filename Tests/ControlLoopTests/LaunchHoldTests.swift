@@ -50,6 +50,18 @@ struct LaunchHoldTests {
         #expect(world.started.count == 4)
     }
 
+    @Test("a new leader goes on with an unanswered launch that fills the pool, although one of its nodes is there")
+    func unanswered() {
+        var world = World(World.gang("g", 2), maxNodes: 2)
+        world.join(world.machines[0])
+        world.changeLeader { stored in
+            var claim = stored
+            (claim.phase, claim.machines) = (.launching, [])
+            return claim
+        }
+        #expect(world.world.written.values.map(\.phase) == [.launched])
+    }
+
     @Test("a machine whose work has started elsewhere serves other work")
     func startsElsewhere() {
         var world = World([World.pod("first")])

@@ -58,6 +58,8 @@ extension ChaosWorld {
             for index in self.replicas.indices { self.crash(index) }
         }
         self.hasBooted = true
+        self.cloud.register(machine, atMillis: self.now)
+        node.creationSeconds = self.now / 1000
         node.taints.append(.notReady)
         node.allocatable[.nvidiaGPU] = 0
         node.devicePools = []

@@ -15,6 +15,8 @@ struct SimulatedCloud {
         var pool: String
         var offering: OfferingKey
         var bornMillis: Int64
+        /// When its node registered; 0 until then.
+        var registeredSeconds: Int64 = 0
         /// The lost machine in whose place a group created this one.
         var predecessor: MachineID?
         var isGone = false
@@ -80,6 +82,10 @@ struct SimulatedCloud {
     /// Sets the launch that a machine belongs to. An empty token means none.
     mutating func label(_ machine: MachineID, _ token: String) { self.instances[machine]?.token = token }
 
+    mutating func register(_ machine: MachineID, atMillis now: Int64) {
+        self.instances[machine]?.registeredSeconds = now / 1000
+    }
+
     mutating func beginDrain(_ machine: MachineID, atMillis now: Int64) {
         guard self.instances[machine]?.drainedSinceMillis == nil else { return }
         self.instances[machine]?.drainedSinceMillis = now
@@ -136,6 +142,7 @@ struct SimulatedCloud {
         let launch = instance.token.isEmpty ? instance.id.rawValue : instance.token
         guard var node = pool?.expectedNode(instance.offering, as: name, launch: launch) else { return nil }
         node.providerID = "sim:///\(instance.offering.zone)/\(instance.id)"
+        node.creationSeconds = instance.registeredSeconds
         // In a pool that keeps the machines of a launch together, each launch gets a new rack.
         if pool?.launchLevel != nil { node.topologyPath = ["rack of \(instance.token)"] }
         node.labels["rack"] = node.topologyPath.first ?? nil

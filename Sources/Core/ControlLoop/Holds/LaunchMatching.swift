@@ -34,8 +34,7 @@ struct LaunchMatching {
     /// The pods without a place. The next is last.
     private var unmatched: [StandIn.Workload: [PlannedWork.Kind: [PodState]]] = [:]
     private var matched: [NodeName: Counts] = [:]
-    /// The pools' nodes that are in no claim, sorted. Nil until first needed.
-    private var unclaimed: [NodeOffering.ID?: [NodeState]]?
+    private let earlyNodes: [String: [NodeName]]
 
     /// The most pods or entries that are compared for one place.
     private static let choiceLimit: Int = 32
@@ -45,6 +44,7 @@ struct LaunchMatching {
     ///   - demand: Returns the pods of a workload that need a node.
     init(_ view: ClusterView, futureNodes: [NodeName: NodeState]?, demand: @escaping (StandIn.Workload) -> [PodState]) {
         (self.view, self.futureNodes, self.demand) = (view, futureNodes, demand)
+        self.earlyNodes = view.launches.earlyNodes(view.poolView)
         let launches: [Launch] = view.launches.table.holdingTokens.compactMap { view.launches[$0] }
         for launch in launches.sorted(by: {
             ($0.claim.sinceMillis, $0.claim.token) > ($1.claim.sinceMillis, $1.claim.token)
@@ -166,7 +166,7 @@ struct LaunchMatching {
         self.view.nodes[node]?.isClosed == false && self.view.interrupted.notices[node] == nil
     }
 
-    private mutating func slots(of launch: Launch) -> [Slot] {
+    private func slots(of launch: Launch) -> [Slot] {
         let offering: NodeOffering? = self.view.offering(of: launch.claim)
         var found: [(stage: Slot.Stage, node: NodeName)] = []
         for machine in launch.claim.machines where machine.phase != .leaving {
@@ -179,40 +179,13 @@ struct LaunchMatching {
                 found.append((isIncomplete ? .incomplete : .complete, node.name))
             }
         }
-        found += self.takeEarlyNodes(of: launch.claim).map { (.incomplete, $0) }
+        found += self.earlyNodes[launch.claim.token, default: []].map {
+            (self.isUsable($0) ? .incomplete : .starting, $0)
+        }
         found += self.view.placeholders(of: launch).map { (.missing, $0) }
         return found.sorted(by: <).map {
             Slot(node: $0.node, stage: $0.stage, isSpot: launch.claim.offering.capacityType == .spot)
         }
     }
 
-    /// The nodes that have joined before the provider has named the launch's machines, as far as they look like those.
-    ///
-    /// - Complexity: O(nodes) for the first gang or order that the provider has yet to answer.
-    private mutating func takeEarlyNodes(of claim: LaunchClaim) -> [NodeName] {
-        let view: ClusterView = self.view
-        guard claim.phase == .launching, claim.group != nil || view.poolView.takesOrders(claim.pool) else { return [] }
-        if self.unclaimed == nil {
-            let since: Int64 =
-                view.launches.busy.filter { $0.claim.phase == .launching }.map(\.claim.sinceMillis).min() ?? 0
-            let young: [NodeState] = view.nodes.values.filter {
-                $0.isNewer(thanMillis: since) && view.claim(of: $0) == nil
-            }
-            self.unclaimed = Dictionary(grouping: young.sorted { $0.name < $1.name }) {
-                view.templates.offering(of: $0)?.id
-            }
-        }
-        let alike: [NodeState] = self.unclaimed?[claim.offeringID] ?? []
-        let names: [NodeName] = alike.filter { $0.isNewer(thanMillis: claim.sinceMillis) }.prefix(claim.count).map(
-            \.name)
-        self.unclaimed?[claim.offeringID]?.removeAll { names.contains($0.name) }
-        return names
-    }
-}
-
-extension NodeState {
-    /// The API server's clock may be a few seconds behind.
-    fileprivate func isNewer(thanMillis time: Int64) -> Bool {
-        self.creationSeconds > 0 && self.creationSeconds >= time / 1000 - 5
-    }
 }

@@ -25,7 +25,9 @@ extension NodeLaunches {
 
     /// The pools with their current node counts, including nodes that Berth did not buy, and the minimum that applies
     /// now.
-    func countedPools(_ view: PoolView) -> [NodePool] {
+    ///
+    /// - Parameter counted: Nodes that count with their launches already.
+    func countedPools(_ view: PoolView, besides counted: Set<NodeName> = []) -> [NodePool] {
         let seconds = self.configuration.wallTime(at: view.now).seconds
         var pools = view.templates.pools
         for index in pools.indices { pools[index].nodeCount = 0 }
@@ -54,7 +56,7 @@ extension NodeLaunches {
         for (token, orphan) in self.unclaimed.orphans where self[token] == nil {
             add(orphan.machines.count, orphan.machines, of: orphan.offering, to: orphan.pool, price: 0)
         }
-        for node in view.cluster.nodes.values where !owned.contains(node.name) {
+        for node in view.cluster.nodes.values where !owned.contains(node.name) && !counted.contains(node.name) {
             guard let position = node.labels[NodePool.label].flatMap({ positions[$0] }) else { continue }
             if let offering = view.templates.offering(of: node) {
                 pools.add(1, of: offering, toPoolAt: position)
@@ -76,7 +78,11 @@ extension NodeLaunches {
     /// Whether the claim's pool exceeds its limits. That can happen if Berth decided to buy before it discovered older
     /// claims, or before a limit was lowered.
     func isOverLimit(_ claim: LaunchClaim, _ view: PoolView) -> Bool {
-        guard let pool = self.countedPools(view).first(where: { $0.name == claim.pool }) else { return false }
+        // An earlier leader may have placed the order, and some of its nodes may be there.
+        let early: Set<NodeName> = Set(self.earlyNodes(view).values.joined())
+        guard let pool = self.countedPools(view, besides: early).first(where: { $0.name == claim.pool }) else {
+            return false
+        }
         let costsMoney = view.templates.price(of: claim.offering, in: claim.pool) ?? claim.pricePerHourMicroUSD > 0
         return pool.exceedsLimits
             || costsMoney && pool.spendLimits.contains { $0.usedPerHourMicroUSD > $0.maxPerHourMicroUSD }
