@@ -37,6 +37,7 @@ struct SnapshotChangesTests {
         "cardThousandths": { $0.cardThousandths = 1 },
         "mayBorrow": { $0.mayBorrow.toggle() },
         "boxedStandIn": { $0.standIn = StandIn(for: .controller($0.controller), because: .moved) },
+        "boxedBoughtNode": { $0.boughtNode = NodeName("n") },
         "succession": { $0.succession = .placedByOthers },
         "stopCost": { $0.stopCost = StopCost(.replica) },
         "boxedRollout": {

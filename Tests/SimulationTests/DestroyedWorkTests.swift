@@ -40,6 +40,7 @@ struct DestroyedWorkTests {
         world.relist(0)
         world.add("kept") { $0.refusesDisruption = true }
         world.pass(seconds: 100)
+        world.count("node expired")
         world.endClaim("r0g0-1-0")
         world.apply([.leadershipLost, .leadershipGained], to: 0)
         world.pass(seconds: 60)
