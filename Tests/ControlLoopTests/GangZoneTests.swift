@@ -43,6 +43,16 @@ struct GangZoneTests {
         #expect(world.started.count == 6)
     }
 
+    @Test("a gang uses the half of a new node that another leaves", arguments: [2, 50])
+    func sharedNode(maxNodes: Int) {
+        let pods = ["g", "h"].flatMap { (gang: String) in (0..<3).map { World.pod("\(gang)-\($0)", 4, group: gang) } }
+        var world = World(pods, fixed: ["a"], maxNodes: maxNodes)
+        #expect(world.bought.count == 2)
+        world.joinAll()
+        #expect(world.bought.count == 2)
+        #expect(world.started.count == 6)
+    }
+
     @Test("if that zone is sold out, the next gets what is missing there")
     func soldOut() {
         var world = World(

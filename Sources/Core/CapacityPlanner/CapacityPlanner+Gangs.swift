@@ -10,7 +10,7 @@ extension CapacityPlanner {
     ) throws(RefusedPlan) {
         let gangs: [CapacityDemand.Gang] = all.filter { $0.pods.contains(where: trial.isPending) }
         guard !gangs.isEmpty, case let snapshot = trial.original else { return }
-        let fitting: Set<PodKey> = try self.buyAtOnce(gangs, &available, &trial)
+        let fitting: Set<PodKey> = try self.buyWhatIsMissing(gangs, &available, &trial)
         for gang in gangs where gang.pods.contains(where: trial.isPending) {
             let launches: GangLaunches = GangLaunches(
                 gang, available: available, interruptions: self.interruptions, snapshot: snapshot)
@@ -25,6 +25,36 @@ extension CapacityPlanner {
             // Members above the minimum of an elastic gang may be left over.
             if gang.isElastic { refusals.note(gang.pods.filter(trial.isPending), .offeringsExhausted) }
         }
+    }
+
+    /// The most gangs that are also tried one after the other. Each costs a plan of the whole cluster.
+    private static let turnLimit: Int = 8
+
+    /// Buys for the gangs at once, or one after the other if they gain by using what the earlier ones leave.
+    ///
+    /// - Returns: The members that fit on existing nodes.
+    private func buyWhatIsMissing(
+        _ gangs: [CapacityDemand.Gang], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
+    ) throws(RefusedPlan) -> Set<PodKey> {
+        var (left, inTurns): (AvailableOfferings, PurchaseTrial) = (available, trial)
+        let fitting: Set<PodKey> = try self.buyAtOnce(gangs, &available, &trial)
+        let sizes: [Int] = trial.usedNodes.keys.map { available.offerings[$0].deviceCount }.filter { $0 > 0 }
+        let leavesDevices: Bool = gangs.contains { gang in
+            let devices: Int = gang.pods.reduce(0) { $0 + trial.original.pods[$1].deviceCount }
+            return sizes.contains { !devices.isMultiple(of: $0) }
+        }
+        guard leavesDevices, (2...Self.turnLimit).contains(gangs.count) else { return fitting }
+        for gang in gangs where gang.pods.contains(where: inTurns.isPending) {
+            _ = try self.buyAtOnce([gang], &left, &inTurns)
+        }
+        let members: [Int] = gangs.flatMap(\.pods)
+        if members.allSatisfy({ trial.isPending($0) || !inTurns.isPending($0) }),
+            inTurns.placedCount(of: members) > trial.placedCount(of: members)
+                || inTurns.pricePerHourMicroUSD(left) < trial.pricePerHourMicroUSD(available)
+        {
+            (available, trial) = (left, inTurns)
+        }
+        return fitting
     }
 
     /// Tries the best purchase for every gang in one common trial. Most gangs need no further trial.

@@ -44,6 +44,10 @@ struct PurchaseTrial {
         self.bought.reduce(into: [:]) { $0[$1.offering, default: 0] += 1 }
     }
 
+    func pricePerHourMicroUSD(_ available: AvailableOfferings) -> Int64 {
+        self.bought.reduce(0) { $0 + available.offerings[$1.offering].pricePerHourMicroUSD }
+    }
+
     func isPending(_ pod: Int) -> Bool { self.pods[pod].node == nil }
 
     func placedCount(of pods: [Int]) -> Int { pods.count { !self.isPending($0) } }
