@@ -46,7 +46,9 @@ struct GangZoneTests {
     @Test("a gang uses the half of a new node that another leaves", arguments: [2, 50])
     func sharedNode(maxNodes: Int) {
         let pods = ["g", "h"].flatMap { (gang: String) in (0..<3).map { World.pod("\(gang)-\($0)", 4, group: gang) } }
-        var world = World(pods, fixed: ["a"], maxNodes: maxNodes)
+        var offering = World.offering()
+        offering.capacity = offering.template.allocatable
+        var world = World(pods, fixed: ["a"], offerings: [offering], maxNodes: maxNodes)
         #expect(world.bought.count == 2)
         world.joinAll()
         #expect(world.bought.count == 2)
