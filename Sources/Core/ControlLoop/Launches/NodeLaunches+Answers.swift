@@ -46,8 +46,11 @@ extension NodeLaunches {
     mutating func launched(_ claim: LaunchClaim, _ result: PoolResult, _ view: PoolView, _ outbox: inout Outbox) {
         let now = view.now
         guard var launch = self.table[claim.token] else { return }
-        // A provider that names no other offering has launched the planned one.
-        if case .launched = result { launch.claim.narrow(to: claim.offering, view) }
+        if case .launched(let machines) = result {
+            // A provider that names no other offering has launched the planned one.
+            launch.claim.narrow(to: claim.offering, view)
+            self.tombstones.noteLaunched(machines, after: launch.seenMillis)
+        }
         let claim: LaunchClaim = launch.claim
         var isFailed = false
         switch result {

@@ -24,6 +24,14 @@ struct Tombstones: Sendable {
     /// Removes the claim's tombstone, because a claim with this token exists again.
     mutating func remove(claim token: String) { self.claims[token] = nil }
 
+    /// Removes the tombstones of machines that a launch has got although they were gone before it began. An autoscaler
+    /// may serve a request with a node that Berth has given up.
+    mutating func noteLaunched(_ machines: [MachineID], after start: Instant) {
+        for machine in machines where self.machines[machine].map({ $0 <= start }) ?? false {
+            self.machines[machine] = nil
+        }
+    }
+
     /// Removes the tombstones of machines that the provider still lists `doubt` after they were considered gone. Such a
     /// machine exists; it may be a new one with the same name.
     ///
