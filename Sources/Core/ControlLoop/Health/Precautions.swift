@@ -18,7 +18,8 @@ struct Precautions: Sendable {
         _ holds: Holds, hasProbation: Bool, _ view: ClusterView
     ) -> Spares {
         let promised: Set<NodeName> = self.reservedNodes.union(view.cluster.nominees.values).union(
-            holds.nominations.nodes.values)
+            holds.nominations.nodes.values
+        ).union(LaunchHolds.heldNodes(view))
         let revised: Spares = holds.spares.revised(besides: promised, restarting: holds.crashed.restarting, view)
         self.probation = Probation(isActive: hasProbation, beside: revised, view)
         self.idleHolders = IdleHolders(view)

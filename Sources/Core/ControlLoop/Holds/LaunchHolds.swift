@@ -42,6 +42,13 @@ struct LaunchHolds {
         self.init(matching, on: view.nodes, view)
     }
 
+    /// The existing nodes that launches keep for waiting work.
+    static func heldNodes(_ view: ClusterView) -> Set<NodeName> {
+        guard !view.launches.table.holdingTokens.isEmpty else { return [] }
+        let holds: LaunchHolds = LaunchHolds(view, besides: []) { $0 }
+        return Set(holds.nodes.values).union(holds.standIns.compactMap(\.nominatedNode))
+    }
+
     /// The holds once all nodes have come, and the displaced pods wait.
     init(_ view: ClusterView, futureNodes: [NodeName: NodeState], pods: [PodState]) {
         let unbound: [PodState] = pods.filter { $0.node == nil }
