@@ -53,6 +53,7 @@ struct ScriptedCluster: LoopWorld {
                 self.pools[0].disruptionBudgets = [NodeDisruptionBudget(limit: .count(0))]
                 self.pools[0].disruptionBudgets[0].reasons = [reason]
             }
+            self.pools[0].reusesLeavingNodes = line.flag("node-group")
             if line.flag("one-zone") {
                 let key = OfferingKey(instanceType: "box-8", zone: "a", capacityType: .onDemand)
                 self.pools[0].offerings[1] = NodeOffering(

@@ -45,12 +45,24 @@ struct LaunchMatching {
     init(_ view: ClusterView, futureNodes: [NodeName: NodeState]?, demand: @escaping (StandIn.Workload) -> [PodState]) {
         (self.view, self.futureNodes, self.demand) = (view, futureNodes, demand)
         self.earlyNodes = view.launches.earlyNodes(view.poolView)
+        var (groups, positions): ([[Launch]], [NodeOffering.ID: Int]) = ([], [:])
         let launches: [Launch] = view.launches.table.holdingTokens.compactMap { view.launches[$0] }
         for launch in launches.sorted(by: {
             ($0.claim.sinceMillis, $0.claim.token) > ($1.claim.sinceMillis, $1.claim.token)
         }) {
-            if !self.match(launch) { self.endedTokens.append(launch.claim.token) }
+            if launch.claim.phase == .closing || !launch.isUnderWay && self.isLate(launch) {
+                self.endedTokens.append(launch.claim.token)
+            } else if let position = positions[launch.claim.offeringID] {
+                groups[position].append(launch)
+            } else {
+                // A node group does not say for which request it has added a node.
+                if view.templates.pool(named: launch.claim.pool)?.reusesLeavingNodes == true {
+                    positions[launch.claim.offeringID] = groups.count
+                }
+                groups.append([launch])
+            }
         }
+        for group in groups where !self.match(group) { self.endedTokens += group.map(\.claim.token) }
     }
 
     /// Whether pods of the workload need devices, and have no place.
@@ -58,18 +70,21 @@ struct LaunchMatching {
         self.unmatched[workload]?.contains { $0.key.thousandths > 0 && !$0.value.isEmpty } ?? false
     }
 
-    /// - Returns: Whether the launch keeps a node, or may do so later.
-    private mutating func match(_ launch: Launch) -> Bool {
-        let isLate: Bool = self.view.now >= self.view.launches.joinDeadline(launch)
-        guard launch.claim.phase != .closing, launch.isUnderWay || !isLate else { return false }
-        let (work, slots, before) = (self.work(of: launch.claim), self.slots(of: launch), self.places.count)
-        self.divide(work.filter { $0.freeNode == nil }, among: slots)
+    private func isLate(_ launch: Launch) -> Bool { self.view.now >= self.view.launches.joinDeadline(launch) }
+
+    /// - Parameter launches: They share their machines.
+    /// - Returns: Whether they keep a node, or may do so later.
+    private mutating func match(_ launches: [Launch]) -> Bool {
+        let work: [[PlannedWork]] = launches.map { self.work(of: $0.claim) }
+        let slots: [Slot] = launches.flatMap(self.slots).sorted { ($0.stage, $0.node) < ($1.stage, $1.node) }
+        let before: Int = self.places.count
+        self.divide(work.joined().filter { $0.freeNode == nil }, among: slots)
         // An order may wait in a cloud's queue for days. No free node idles for so long.
-        for entry in work where !isLate {
+        for entry in zip(launches, work).flatMap({ self.isLate($0) ? [] : $1 }) {
             guard let node = entry.freeNode, self.isUsable(node) else { continue }
             self.fill(Slot(node: node, stage: .complete), with: entry.podCounts, besides: self.matched[node] ?? [:])
         }
-        return launch.isUnderWay || self.places.count > before
+        return launches.contains(where: \.isUnderWay) || self.places.count > before
             || slots.contains { self.view.workPods(on: $0.node).isEmpty }
     }
 
@@ -183,7 +198,7 @@ struct LaunchMatching {
             (self.isUsable($0) ? .incomplete : .starting, $0)
         }
         found += self.view.missingNodes(of: launch).map { (.missing, $0) }
-        return found.sorted(by: <).map {
+        return found.map {
             Slot(node: $0.node, stage: $0.stage, isSpot: launch.claim.offering.capacityType == .spot)
         }
     }
