@@ -37,16 +37,17 @@ extension [NodePool] {
         var (pools, all) = (self, [BuyableDevices]())
         for (index, pool) in self.enumerated() {
             let steady = pool.offerings.filter { $0.key.capacityType == .onDemand }
-            let choices = (steady.isEmpty ? pool.offerings : steady).map {
-                (offering: $0, count: Swift.min(10_000, pool.maxNodes, pools[index].availableCount(of: $0)))
+            let choices = (steady.isEmpty ? pool.offerings : steady).map { offering in
+                let count: Int = Swift.min(10_000, pool.maxNodes, pools[index].availableCount(of: offering))
+                // A program that uses the library need not state the machine's capacity.
+                let each: Int = offering.deviceCount > 0 ? offering.deviceCount : offering.template.cardCount
+                return (offering: offering, count: count, deviceCount: count * each)
             }
-            guard
-                let best = choices.max(by: { $0.count * $0.offering.deviceCount < $1.count * $1.offering.deviceCount }),
-                best.offering.deviceCount > 0
-            else { continue }
+            guard let best = choices.max(by: { $0.deviceCount < $1.deviceCount }), best.deviceCount > 0 else {
+                continue
+            }
             pools.add(best.count, of: best.offering, toPoolAt: index)
-            all.append(
-                BuyableDevices(count: best.count * best.offering.deviceCount, on: pool.offerings.map(\.template)))
+            all.append(BuyableDevices(count: best.deviceCount, on: pool.offerings.map(\.template)))
         }
         return all
     }
