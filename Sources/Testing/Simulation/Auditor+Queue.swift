@@ -103,10 +103,13 @@ extension Auditor {
         guard pod.replica?.loss != .last else { return true }
         let label: String = SimulatedWorkload.teamLabel
         guard let guarantee = pod.labels[label].flatMap({ ChaosWorld.guarantees[$0] }) else { return false }
-        // A service fills the guarantee before jobs do.
+        // A service fills the guarantee before jobs do. Most simulated jobs never end, so their run time does not tell.
+        func isJob(_ pod: PodState) -> Bool {
+            !pod.runTime.isService || [.resumes, .repeats].contains(pod.stopCost.kind) && !pod.refusesDisruption
+        }
         let held: [PodState] = placements.snapshot.pods.filter {
             $0.node != nil && !$0.isTerminating && $0.labels[label] == pod.labels[label]
-                && ($0.runTime.isService || !pod.runTime.isService)
+                && (!isJob($0) || isJob(pod))
         }
         return held.reduce(pod.cardThousandths) { $0 + $1.cardThousandths } <= 1000 * guarantee
     }
