@@ -336,7 +336,7 @@ package struct PlanRun: Sendable {
         let foreign: [ObservedPod]
         /// The pods for which the controller can buy nothing else. It does not know the pools that a plan finds.
         var allowedOnSpot: Set<PodKey>
-        var allowedOnLargeNodes: Set<PodKey> = []
+        var plannedPrices: [PodKey: Int64] = [:]
         var mayEndWork: Set<PodKey> = []
     }
 
@@ -355,7 +355,7 @@ package struct PlanRun: Sendable {
         configuration.foreignPods = Set(facts.foreign.map(\.state.key))
         configuration.extenderPods = Set(facts.foreign.filter(\.asksExtender).map(\.state.key))
         configuration.podsAllowedOnSpot = facts.allowedOnSpot
-        configuration.podsAllowedOnLargeNodes = facts.allowedOnLargeNodes
+        configuration.plannedPrices = facts.plannedPrices
         configuration.podsThatMayEndWork = facts.mayEndWork
         configuration.leavesPodsToAutoscaler = false
         // The workload to explain may be the last of a long backlog.
@@ -385,12 +385,12 @@ package struct PlanRun: Sendable {
         }
         // The controller would offer these nodes in its next cycle to the pods for which it can buy no others.
         if !loop.podsAllowedOnSpot.isSubset(of: facts.allowedOnSpot)
-            || !loop.podsAllowedOnLargeNodes.isSubset(of: facts.allowedOnLargeNodes)
+            || loop.plannedPrices.contains(where: { facts.plannedPrices[$0.key] ?? .min < $0.value })
             || loop.podsThatMayEndWork?.isSubset(of: facts.mayEndWork) == false
         {
             var facts = facts
             facts.allowedOnSpot.formUnion(loop.podsAllowedOnSpot)
-            facts.allowedOnLargeNodes.formUnion(loop.podsAllowedOnLargeNodes)
+            facts.plannedPrices.merge(loop.plannedPrices, uniquingKeysWith: max)
             facts.mayEndWork.formUnion(loop.podsThatMayEndWork ?? [])
             return try self.oneTick(snapshot, pools, claims, settings, facts)
         }

@@ -71,6 +71,10 @@ extension ControlLoop {
             delayed = self.moves.forGangs.delay(&plan, self.view)
             if !delayed.isEmpty { self.requestAnalysis() }
         }
+        for pod in self.emptyMachines.admitPreemptors(of: &plan) {
+            self.kept.noteChange(of: pod)
+            self.outbox.requestCycle()
+        }
         self.place(plan)
         self.preempt(plan, delayed: delayed, now)
     }

@@ -37,7 +37,7 @@ public struct ControlLoop: Sendable {
     var evictions = Evictions()
     var lostReplicas = LostReplicas()
     var spotAvoidance: SpotAvoidance
-    var oversizedNodes: OversizedNodes
+    var emptyMachines: EmptyMachines
     var holds = Holds()
     var holdRecord: HoldRecord
     var lateMembers = LateMembers()
@@ -80,7 +80,7 @@ public struct ControlLoop: Sendable {
         self.placer = Placer(configuration: configuration.planner)
         self.decisions = PodDecisions(configuration)
         self.spotAvoidance = SpotAvoidance(excusing: configuration.podsAllowedOnSpot)
-        self.oversizedNodes = OversizedNodes(excusing: configuration.podsAllowedOnLargeNodes)
+        self.emptyMachines = EmptyMachines(plannedPrices: configuration.plannedPrices)
         self.purchasesFirst = PurchasesFirst(excusing: configuration.podsThatMayEndWork)
         self.holdRecord = HoldRecord(configuration)
         self.bookings = Bookings(times: configuration.bookingTimes)
@@ -300,7 +300,7 @@ public struct ControlLoop: Sendable {
         return ends.compactMap { seconds in
             seconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
         } + self.moves.forGangs.deadlines
-            + [self.newNodeWaits.deadline, self.purchasesFirst.deadline].compactMap(\.self)
+            + [self.newNodeWaits.deadline, self.purchasesFirst.deadline, self.emptyMachines.deadline].compactMap(\.self)
     }
 
     /// When preemptors may choose victims again, and when the next terminating pod reaches `leavingMillis`.

@@ -111,7 +111,8 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     package var extenderPods: Set<PodKey> = []
     /// What an earlier pass of `berth plan` has found. See `ControlLoop.podsAllowedOnSpot`.
     package var podsAllowedOnSpot: Set<PodKey> = []
-    package var podsAllowedOnLargeNodes: Set<PodKey> = []
+    /// The same for `EmptyMachines.plannedPrices`.
+    package var plannedPrices: [PodKey: Int64] = [:]
     /// The same for `PurchasesFirst.excused`.
     package var podsThatMayEndWork: Set<PodKey> = []
 

@@ -8,12 +8,19 @@ extension ControlLoop {
     mutating func updateSnapshot(_ now: Instant) -> SnapshotChanges? {
         // The reviews below change nothing that this view shows.
         let view: ClusterView = self.view(at: now)
-        let decided = self.decidedFacts(view, now)
+        var decided = self.decidedFacts(view, now)
         let waiting: [PodGroupKey] = self.topologyWaits.review(
             since: self.kept, restarted: decided.restartedGangs, in: self.cluster,
             atSeconds: self.configuration.wallTime(at: now).seconds)
         for group in waiting { self.kept.noteChange(of: group) }
         self.notePodsChangedWithoutEvent(now)
+        if self.hasPools {
+            self.emptyMachines.review(since: self.kept, decided, offSpot: self.spotAvoidance.pods, view)
+            decided.avoidedNodes = self.emptyMachines.avoided
+            decided.pods.formUnion(decided.avoidedNodes.keys)
+        } else {
+            self.emptyMachines.rest()
+        }
         let planned: PlannedCluster = PlannedCluster(
             view: view, decided: decided, unsettledGroups: self.kept.unsettledGroups,
             topologyWaits: self.topologyWaits, spotAvoidance: self.spotAvoidance,
@@ -53,10 +60,6 @@ extension ControlLoop {
         facts.pods.formUnion(facts.delayedPods)
         facts.lostReplicas = self.lostReplicas.review(view)
         facts.pods.formUnion(facts.lostReplicas.keys)
-        if self.hasPools {
-            facts.avoidedNodes = self.oversizedNodes.review(self.kept.changedPods, lost: facts.lostReplicas, view)
-            facts.pods.formUnion(facts.avoidedNodes.keys)
-        }
         self.holds.review(view)
         (facts.standIns, facts.restartedGangs) = (self.holds.standIns(view), self.holds.restartedGangs)
         if !self.launches.table.holdingTokens.isEmpty { self.addLaunchHolds(to: &facts, view) }

@@ -76,7 +76,7 @@ struct DecidedFacts {
     var lostReplicas: [PodKey: Replica.Loss] = [:]
     /// See `LaunchHolds.nodes`.
     var boughtNodes: [PodKey: NodeName] = [:]
-    /// See `OversizedNodes`.
+    /// See `EmptyMachines.avoided`.
     var avoidedNodes: [PodKey: [NodeName]] = [:]
     var probation = Probation()
     /// See `RefusalMemory.pausedControllers`.

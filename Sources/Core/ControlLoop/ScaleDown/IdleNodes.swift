@@ -41,7 +41,11 @@ struct IdleNodes {
     }
 
     /// Chooses the nodes to scale down: nodes that have been empty, and not needed by any plan, for `idleMillis`.
-    func drain(_ snapshot: ClusterSnapshot, _ view: ClusterView) throws(RefusedPlan) -> [Proposal] {
+    ///
+    /// - Parameter spared: Nodes that stay for now, although their idle time goes on counting.
+    func drain(
+        _ snapshot: ClusterSnapshot, sparing spared: Set<NodeName>, _ view: ClusterView
+    ) throws(RefusedPlan) -> [Proposal] {
         var owned: [ConsolidationPlanner.OwnedNode] = []
         var idle: [NodeName: Instant] = [:]
         for launch in view.launches.all {
@@ -60,7 +64,7 @@ struct IdleNodes {
                     ConsolidationPlanner.OwnedNode(
                         name: name, pool: launch.claim.pool, pricePerHourMicroUSD: price,
                         emptySinceSeconds: since <= view.now - view.idleMillis(of: name) ? .min / 2 : .max / 2,
-                        mustStay: node.refusesDisruption || view.doubts(node)))
+                        mustStay: node.refusesDisruption || view.doubts(node) || spared.contains(name)))
             }
         }
         var proposals = [Proposal.noteIdle(idle)]

@@ -5,17 +5,18 @@ import SchedulingModel
 extension ControlLoop {
     /// Carries out what still holds of the analysis, and publishes it.
     mutating func publish(_ analysis: Analysis, _ now: Instant) {
-        let capacity: CapacityDecision = analysis.survey.map { self.act(on: $0, now) } ?? CapacityDecision()
+        let planned: PurchasePlan = analysis.survey?.decision.purchases ?? PurchasePlan()
+        let admitted: Set<PodKey> = self.emptyMachines.note(
+            planned.purchases, unserved: self.launches.certainlyUnserved(planned.unserved))
+        let capacity: CapacityDecision =
+            analysis.survey.map { self.act(on: $0, besides: admitted, now) } ?? CapacityDecision()
         let restarted: [PodGroupKey: Int64] = self.kept.decided.restartedGangs
         let view: ClusterView = self.view
         self.spreadWaits.note(capacity.tokens, view)
         let changed: Set<PodKey> = self.newNodeWaits.note(
             capacity, resuming: Set(self.partialGangs.holds.keys).union(restarted.keys), view)
         let unserved: [UnservedPod] = self.launches.certainlyUnserved(capacity.purchases?.unserved ?? [])
-        let avoided = self.kept.decided.avoidedNodes
-        for pod in changed.union(
-            self.spotAvoidance.excuse(unserved) + self.oversizedNodes.excuse(unserved, avoiding: avoided))
-        {
+        for pod in changed.union(admitted).union(self.spotAvoidance.excuse(unserved)) {
             self.kept.noteChange(of: pod)
             self.outbox.requestCycle()
         }
@@ -26,7 +27,7 @@ extension ControlLoop {
             self.outbox.requestCycle()
         }
         let plan: Plan = view.correctingReasons(
-            OversizedNodes.explaining(capacity.explaining(analysis.outcome.plan), avoided),
+            self.emptyMachines.explaining(capacity.explaining(analysis.outcome.plan)),
             pauses: self.startTimeouts.pauses(at: now),
             restarted: restarted,
             partialGangs: self.partialGangs)
@@ -43,8 +44,10 @@ extension ControlLoop {
 
     /// Carries out the parts of a survey that still hold. If any part is stale, requests another cycle.
     ///
+    /// - Parameter admitted: Pods that may now take an empty node, so that their purchases are stale.
     /// - Complexity: Proportional to what the proposals touch. A survey that scales down also counts the nodes.
-    mutating func act(on survey: CapacitySurvey, _ now: Instant) -> CapacityDecision {
+    mutating func act(on survey: CapacitySurvey, besides admitted: Set<PodKey> = [], _ now: Instant) -> CapacityDecision
+    {
         var decision = survey.decision
         guard let (basis, memory) = survey.lead else { return decision }
         guard self.isLeader else { return CapacityDecision() }
@@ -55,8 +58,9 @@ extension ControlLoop {
         if !memory.searchedGangs.isEmpty { self.outbox.requestCycle() }
         var isStale = false
         for step in survey.steps {
-            let proposal: Proposal? = check.revised(step, self.view)
+            var proposal: Proposal? = check.revised(step, self.view)
             if case .buy(let planned, _) = step.proposal {
+                if !admitted.isDisjoint(with: planned.pods) { proposal = nil }
                 var bought: Purchase?
                 if case .buy(let purchase, _)? = proposal { bought = purchase }
                 if bought != planned {

@@ -130,7 +130,7 @@ private struct Draft {
         let promised = self.loop.holds.spares.nodes.union(plan.reservations.flatMap(\.nodes))
         let idle = IdleNodes(snapshot, wanted: outlook.usedNodes.union(placed).union(promised))
         self.add(idle.keepNeeded(self.view))
-        self.add(try idle.drain(snapshot, self.view))
+        self.add(try idle.drain(snapshot, sparing: self.loop.emptyMachines.fallbacks(outlook, self.view), self.view))
 
         // 4. Buy for pending pods, then for the pools' minimums, then spares.
         var purchases: PurchasePlan?

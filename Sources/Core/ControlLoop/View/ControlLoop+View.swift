@@ -28,8 +28,8 @@ extension ControlLoop: PodLocations {
     /// See `SpotAvoidance.excused`.
     package var podsAllowedOnSpot: Set<PodKey> { self.spotAvoidance.excused }
 
-    /// See `OversizedNodes.excused`.
-    package var podsAllowedOnLargeNodes: Set<PodKey> { self.oversizedNodes.excused }
+    /// See `EmptyMachines.plannedPrices`.
+    package var plannedPrices: [PodKey: Int64] { self.emptyMachines.plannedPrices }
 
     /// See `PlannerConfiguration.podsThatMayEndWork`.
     package var podsThatMayEndWork: Set<PodKey>? { self.hasPools ? self.purchasesFirst.excused : nil }

@@ -1,0 +1,252 @@
+import CapacityPlanner
+import SchedulingModel
+
+/// Keeps waiting pods off the empty bought machines that cost much more than the machine Berth would buy for them.
+/// A pod would keep such a machine for as long as it runs.
+///
+/// 1. A new pod counts with the cheapest machine that can run it. It avoids more expensive ones, and so stays pending.
+/// 2. A survey plans its purchase. If that machine costs more, for example because several pods share it, the pod
+///    counts with that price. If nothing can be bought, or the pod has waited for a join time, it takes any machine.
+///    So does a pod that would otherwise evict others.
+/// 3. An avoided machine is not scaled down until the cloud has accepted the cheaper launch.
+struct EmptyMachines: Sendable {
+    /// What surveys have found: the price of each pod's machine, or `.max` if it gets none.
+    private(set) var plannedPrices: [PodKey: Int64]
+    /// The nodes that each pod avoids, cheapest first.
+    private(set) var avoided: [PodKey: [NodeName]] = [:]
+    /// When the first pod stops avoiding nodes.
+    private(set) var deadline: Instant?
+    /// The prices of the avoided nodes.
+    private var prices: [NodeName: Int64] = [:]
+    /// The pods with devices that have no node yet, and may avoid some.
+    private var waiting: Set<PodKey> = []
+    /// The nodes of cloud machines to which no work is bound. Nil until the first review with pools.
+    private var unused: Set<NodeName>?
+
+    init(plannedPrices: [PodKey: Int64]) { self.plannedPrices = plannedPrices }
+
+    /// Whether a machine costs at most a quarter more than the pod's own.
+    private static func isAffordable(_ price: Int64, beside own: Int64) -> Bool { price - price / 5 <= own }
+
+    /// Updates `avoided`.
+    ///
+    /// - Parameters:
+    ///   - kept: The last snapshot, and all changes since.
+    ///   - offSpot: See `SpotAvoidance.pods`.
+    /// - Complexity: Linear in the changes. While pods wait beside an empty machine, also in the number of both.
+    mutating func review(since kept: KeptSnapshot, _ facts: DecidedFacts, offSpot: Set<PodKey>, _ view: ClusterView) {
+        self.noteChanges(since: kept, view)
+        (self.avoided, self.prices, self.deadline) = ([:], [:], nil)
+        guard !self.waiting.isEmpty, case let machines = view.machinesToGiveUp(among: self.unused ?? [], facts),
+            !machines.isEmpty
+        else { return }
+        self.waiting = self.waiting.filter { view.pods[$0].map { view.now < view.endOfChoice(of: $0.state) } == true }
+        var hurried: [PodGroupKey: Bool] = [:]
+        let pods: [PodState] = view.stayingPods(self.waiting).compactMap { state in
+            guard view.decisions[state.key] == nil, facts.lostReplicas[state.key] == nil,
+                !view.history.succeedsMovedPod(state, view.gangs, view.configuration)
+            else { return nil }
+            if let gang = view.gangs.gang(of: state) {
+                // A gang that has run, or runs in part, pays for its other nodes while it waits.
+                let hasBegun: Bool = hurried[gang] ?? (facts.restartedGangs[gang] != nil || view.usesDevices(gang))
+                hurried[gang] = hasBegun
+                if hasBegun { return nil }
+            }
+            var pod: PodState = state
+            if offSpot.contains(pod.key) { pod.constraints.avoidsSpot = true }
+            return pod
+        }
+        for (demand, equals) in Dictionary(grouping: pods, by: PodDemand.init) {
+            self.avoid(machines, for: equals, like: demand.podAlone, view)
+        }
+    }
+
+    private mutating func avoid(
+        _ machines: [EmptyMachine], for pods: [PodState], like example: PodState, _ view: ClusterView
+    ) {
+        guard case let suitable = machines.filter({ $0.node.runs(example) }), !suitable.isEmpty,
+            let least = view.templates.pools.lazy.flatMap(\.offerings).filter({ !$0.isBlocked && $0.runs(example) })
+                .map(\.pricePerHourMicroUSD).min()
+        else { return }
+        for pod in pods {
+            let own: Int64 = max(least, self.plannedPrices[pod.key] ?? 0)
+            // A newer machine may have been bought for the pod. So no pod can cause one purchase after another.
+            let expensive: [EmptyMachine] = suitable.filter {
+                !Self.isAffordable($0.price, beside: own) && $0.orderSeconds < view.creationSeconds(of: pod)
+            }
+            guard !expensive.isEmpty else { continue }
+            self.avoided[pod.key] = expensive.map(\.node.name)
+            for machine in expensive { self.prices[machine.node.name] = machine.price }
+            self.deadline = min(self.deadline ?? .max, view.endOfChoice(of: pod))
+        }
+    }
+
+    private mutating func noteChanges(since kept: KeptSnapshot, _ view: ClusterView) {
+        let isComplete: Bool = self.unused != nil && !kept.isDiscarded
+        var unused: Set<NodeName> = self.unused.take() ?? []
+        var nodes: Set<NodeName> = isComplete ? kept.changedNodes : unused.union(view.nodes.keys)
+        for key in isComplete ? kept.changedPods : self.waiting.union(view.pods.values.map(\.state.key)) {
+            let pod: ObservedPod? = view.pods[key]
+            for case let node? in [kept.snapshot.pod(key)?.node, pod?.state.node] { nodes.insert(node) }
+            if let pod, pod.state.node == nil, pod.state.usesDevices, view.choosesNode(of: pod) {
+                self.waiting.insert(key)
+            } else {
+                self.waiting.remove(key)
+                self.plannedPrices[key] = nil
+            }
+        }
+        for name in nodes {
+            let isUnused: Bool =
+                view.nodes[name]?.machine != nil
+                && view.cluster.pods(on: name).allSatisfy {
+                    $0.state.node == nil || $0.state.isDaemonOrStaticPod || $0.state.isTerminating
+                }
+            if isUnused { unused.insert(name) } else { unused.remove(name) }
+        }
+        self.unused = unused
+    }
+
+    /// Call it instead of `review` while there are no pools.
+    mutating func rest() { if self.unused != nil { self = EmptyMachines(plannedPrices: [:]) } }
+
+    /// Removes the preemptions for pods that could have an empty machine, and lets these pods take any.
+    ///
+    /// - Returns: These pods.
+    mutating func admitPreemptors(of plan: inout Plan) -> [PodKey] {
+        guard !self.avoided.isEmpty else { return [] }
+        let admitted: [PodKey] = (plan.preemptions.flatMap(\.reservations).map(\.pod) + plan.deferredPreemptors)
+            .filter { self.avoided[$0] != nil }
+        for pod in admitted { self.plannedPrices[pod] = .max }
+        plan.preemptions.removeAll { $0.reservations.contains { self.avoided[$0.pod] != nil } }
+        return admitted
+    }
+
+    // MARK: Surveys
+
+    /// Notes what the survey would buy for the pods that avoid nodes.
+    ///
+    /// - Returns: The pods that may now take such a node. Their purchases are no longer needed as planned.
+    mutating func note(_ purchases: [Purchase], unserved: [UnservedPod]) -> Set<PodKey> {
+        guard !self.avoided.isEmpty else { return [] }
+        let planned: [(pod: PodKey, price: Int64)] =
+            purchases.flatMap { purchase in
+                purchase.pods.map { ($0, purchase.pricePerHourMicroUSD / Int64(max(1, purchase.nodeCount))) }
+            } + unserved.map { ($0.pod, .max) }
+        var admitted: Set<PodKey> = []
+        for (pod, price) in planned {
+            guard let cheapest = self.avoided[pod]?.first.flatMap({ self.prices[$0] }),
+                Self.isAffordable(cheapest, beside: price)
+            else { continue }
+            self.plannedPrices[pod] = max(price, self.plannedPrices[pod] ?? 0)
+            admitted.insert(pod)
+        }
+        return admitted
+    }
+
+    /// One avoided node for each pod whose own machine may still be refused.
+    func fallbacks(_ outlook: Outlook, _ view: ClusterView) -> Set<NodeName> {
+        guard !self.avoided.isEmpty else { return [] }
+        let ordered: [Assignment] = outlook.plan.assignments.filter {
+            outlook.future.tokens[$0.node].flatMap { view.launches[$0] }?.claim.phase == .launching
+        }
+        return (outlook.demand.map(\.pod) + ordered.map(\.pod)).reduce(into: []) { nodes, pod in
+            if let node = self.avoided[pod]?.first(where: { !nodes.contains($0) }) { nodes.insert(node) }
+        }
+    }
+
+    /// The plan with the true reasons. The planner takes the avoided nodes for the pod's own affinity.
+    func explaining(_ plan: Plan) -> Plan {
+        guard !self.avoided.isEmpty else { return plan }
+        var plan: Plan = plan
+        for (index, pending) in plan.pending.enumerated() where pending.reason.isForLackOfNodes {
+            guard let node = self.avoided[pending.pod]?.first else { continue }
+            let detail: String = "it would keep the empty node \(node), so Berth buys a cheaper machine for it"
+            plan.pending[index] = PendingPod(
+                pod: pending.pod, group: pending.group, reason: .unsuitableGPUs, evidence: Evidence(detail: detail))
+        }
+        return plan
+    }
+}
+
+/// A bought node without work, which is scaled down unless it gets some.
+private struct EmptyMachine {
+    let node: NodeState
+    let pool: String
+    let price: Int64
+    /// When it was ordered, in seconds since 1970.
+    let orderSeconds: Int64
+}
+
+extension ClusterView {
+    /// A node with a longer delay before its scale-down counts as staying.
+    private static let longestIdleMillis: Int64 = 86_400_000
+
+    /// The empty bought nodes that nothing keeps: cheapest first, then by name.
+    fileprivate func machinesToGiveUp(among unused: Set<NodeName>, _ facts: DecidedFacts) -> [EmptyMachine] {
+        lazy var held: Set<NodeName> = Set(facts.standIns.values.compactMap(\.nominatedNode))
+            .union(facts.nominations.values).union(facts.boughtNodes.values)
+        var machines: [EmptyMachine] = []
+        for node in unused.compactMap({ self.nodes[$0] }) {
+            guard let launch = node.machine.flatMap(self.launches.token).flatMap({ self.launches[$0] }),
+                !node.refusesDisruption, !node.isUpgrading, node.slice == nil, !held.contains(node.name),
+                self.interrupted.notices[node.name] == nil, !self.awaitsMove(launch),
+                self.idleMillis(of: node.name) < Self.longestIdleMillis,
+                self.workPods(on: node.name).allSatisfy(\.state.isTerminating)
+            else { continue }
+            machines.append(
+                EmptyMachine(
+                    node: node, pool: launch.claim.pool, price: self.price(of: launch.claim),
+                    orderSeconds: launch.claim.sinceMillis / 1000))
+        }
+        machines.sort { ($0.price, $0.node.name) < ($1.price, $1.node.name) }
+        guard !machines.isEmpty,
+            self.templates.pools.contains(where: { $0.minNodes(atSeconds: self.wallSeconds) + $0.warmNodes > 0 })
+        else { return machines }
+        // The most expensive nodes are scaled down first, so the cheapest stay as a pool's minimum or warm nodes.
+        let closed: Set<NodeName> = self.closedNodes()
+        let staying: [NodeName] = self.poolsWithoutLeaving.flatMap { pool in
+            let open: [NodeName] = machines.filter { $0.pool == pool.name }.map(\.node.name).filter {
+                !closed.contains($0)
+            }
+            return open.prefix(max(0, pool.warmNodes, pool.minNodes - (pool.nodeCount - open.count)))
+        }
+        return machines.filter { !staying.contains($0.node.name) }
+    }
+
+    /// Whether Berth decides where the pod goes.
+    fileprivate func choosesNode(of pod: ObservedPod) -> Bool {
+        self.configuration.foreignPods?.contains(pod.state.key) == false || pod.mechanism != .scheduler
+    }
+
+    fileprivate func usesDevices(_ gang: PodGroupKey) -> Bool {
+        self.stayingMembers(of: gang).contains { $0.state.usesDevices && self.place(of: $0) != nil }
+    }
+
+    /// From when the pod takes any machine: it has waited as long as a machine may take to join, or its deadline leaves
+    /// no more time than that.
+    fileprivate func endOfChoice(of pod: PodState) -> Instant {
+        let waited: Instant =
+            self.configuration.instant(at: WallTime(seconds: self.creationSeconds(of: pod)))
+            + self.configuration.joinMillis
+        guard let start = pod.deadline?.latestStartSeconds else { return waited }
+        return min(waited, self.configuration.instant(at: WallTime(seconds: start)) - self.configuration.joinMillis)
+    }
+
+    /// A pod that is only planned would be created now.
+    fileprivate func creationSeconds(of pod: PodState) -> Int64 {
+        pod.creationSeconds > 0 ? pod.creationSeconds : self.wallSeconds
+    }
+}
+
+extension PodState {
+    /// The pod with an affinity against these nodes.
+    func avoiding(_ nodes: [NodeName]) -> PodState {
+        var pod: PodState = self
+        let others: LabelRequirement = LabelRequirement(key: "", .isNotIn(.init(nodes.map(\.rawValue))))
+        let terms: [NodeSelectorTerm]? = self.constraints.requiredNodeAffinity?.terms.map {
+            NodeSelectorTerm(labels: $0.labels, fields: $0.fields + [others])
+        }
+        pod.constraints.requiredNodeAffinity = NodeSelector(terms ?? [NodeSelectorTerm(fields: [others])])
+        return pod
+    }
+}
