@@ -41,7 +41,8 @@ extension MoveObstacle {
         case .protected(.budget): "its PodDisruptionBudget allows too few evictions"
         case .protected(.impliedBudget): "its service has too few other ready replicas"
         case .cannotLeave: "its affinity names its node, or its eviction was refused lately"
-        case .finishesFirst: "it has no checkpoints, so it may finish before its drifted node is replaced"
+        case .finishesFirst:
+            "it would repeat its work, so it may finish first; if it resumes, annotate it with \(StopCost.checkpointLine)"
         case .keptNode: "a node of its workload has an annotation that forbids disruption"
         case .whenEmpty: "its pool scales down empty nodes only (consolidation: whenEmpty)"
         case .poolBudget: "a disruption budget of its pool allows too few nodes to be disrupted"

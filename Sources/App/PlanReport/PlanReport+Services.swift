@@ -25,7 +25,7 @@ extension PlanReport {
     }
 
     /// A smaller saving would be shown as 0.00.
-    private static let halfCentMicroUSD: Int64 = 5000
+    static let halfCentMicroUSD: Int64 = 5000
 
     static let serviceWarnings: (node: String, market: String, onlyReplica: String) = (
         "ServiceOnOneNode", "ServiceInOneSpotMarket", "OnlyReplicaStays"
@@ -51,7 +51,7 @@ extension PlanReport {
 
     /// Adds the warnings about services. Needs `newNodes`.
     ///
-    /// - Parameter saving: See `OnlyReplicaSaving.perHour`.
+    /// - Parameter saving: See `MoveSaving.perHour`.
     package mutating func reviewServices(hasPools: Bool, saving: (NodeState) -> Int64) {
         let (services, codes) = (self.services, Self.serviceWarnings)
         var loneMachines: [PodKey: Int] = [:]

@@ -53,8 +53,9 @@ extension PlanReport {
         self.unbound = published.unbound
         self.reviewSpot(
             saving: SpotRule(pools: settings.pools, interruptions: settings.interruptions).savingWithCheckpoints)
-        var saving = OnlyReplicaSaving(in: published.snapshot, pools: settings.pools, anchors: published.anchors)
-        self.reviewServices(hasPools: !settings.pools.isEmpty) { saving.perHour(leaving: $0) }
+        var saving = MoveSaving(in: published.snapshot, pools: settings.pools, anchors: published.anchors)
+        self.reviewServices(hasPools: !settings.pools.isEmpty) { saving.perHour(leaving: $0)?.saving ?? 0 }
+        if !settings.pools.isEmpty { self.reviewKeptMachines { saving.perHour(leaving: $0) } }
         self.warnings += PlanWarning.ofGuarantees(
             settings.planner.queue, preempts: settings.planner.preempts, in: published.snapshot)
         self.warnings += PlanWarning.ofReservations(published.purchases?.purchases ?? [], from: settings.pools)

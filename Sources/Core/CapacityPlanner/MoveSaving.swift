@@ -1,7 +1,7 @@
 package import SchedulingModel
 
-/// Estimates what Berth would save if it could move the only replica of a service. It counts devices, and makes no trial.
-package struct OnlyReplicaSaving {
+/// Estimates what Berth would save if it could move all pods off a node. It counts devices, and makes no trial.
+package struct MoveSaving {
     private let snapshot: ClusterSnapshot
     private let pools: [NodePool]
     private let anchors: Set<PodKey>
@@ -21,20 +21,21 @@ package struct OnlyReplicaSaving {
         (self.snapshot, self.pools, self.anchors) = (snapshot, pools, anchors)
     }
 
-    /// In millionths of a dollar per hour: the node's price if its pods fit on another, or else what spot or a smaller type
-    /// saves. 0 if no pool has bought the node, or if it must stay for another reason.
-    package mutating func perHour(leaving node: NodeState) -> Int64 {
+    /// The node's price and the saving, in millionths of a dollar per hour. The saving is the price if the pods fit on
+    /// another node, or else what spot or a smaller type saves. Nil if no pool has bought the node, or if it must stay
+    /// for another reason.
+    package mutating func perHour(leaving node: NodeState) -> (price: Int64, saving: Int64)? {
         let pods = self.podsByNode[node.name] ?? []
         guard let pool = self.pools.first(where: { $0.name == node.labels[NodePool.label] }), pool.movesPods,
             node.isSpot || node.isBoughtOnDemand, !node.refusesDisruption, let market = node.spotMarket,
             pods.allSatisfy({ EvictionCause.move.protection(of: $0, isYoung: false) == nil })
-        else { return 0 }
+        else { return nil }
         let alike = pool.offerings.filter { $0.key.instanceType == market.instanceType }
         guard
             let own = alike.first(where: {
                 $0.key.zone == market.zone && $0.key.capacityType == (node.isSpot ? .spot : .onDemand)
             })
-        else { return 0 }
+        else { return nil }
         let (mayUseSpot, others) = (!pods.contains { self.anchors.contains($0.key) }, self.podsByNode)
         func suits(_ other: NodeState) -> Bool {
             (mayUseSpot || !other.isSpot)
@@ -47,15 +48,16 @@ package struct OnlyReplicaSaving {
             $0.name != node.name && suits($0)
                 && ConsolidationPlanner.share(of: pods + (others[$0.name] ?? []), on: $0) <= 1
         }
-        if fitsElsewhere { return own.pricePerHourMicroUSD }
+        let price: Int64 = own.pricePerHourMicroUSD
+        if fitsElsewhere { return (price, price) }
         let cheaper = pool.offerings.filter { offering in
             let isBetter =
                 offering.key.instanceType == market.instanceType
                 ? !node.isSpot && offering.key.capacityType == .spot
-                : offering.pricePerHourMicroUSD < own.pricePerHourMicroUSD / 2
+                : offering.pricePerHourMicroUSD < price / 2
                     && ConsolidationPlanner.share(of: pods, on: offering.template) <= 1
             return isBetter && suits(offering.template)
         }
-        return cheaper.map { max(0, own.pricePerHourMicroUSD - $0.pricePerHourMicroUSD) }.max() ?? 0
+        return (price, cheaper.map { max(0, price - $0.pricePerHourMicroUSD) }.max() ?? 0)
     }
 }
