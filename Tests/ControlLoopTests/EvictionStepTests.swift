@@ -154,25 +154,12 @@ struct EvictionStepTests {
         #expect(world.answerEvictions().isEmpty)
     }
 
-    @Test(
-        "a job without checkpoints is moved only if that pays for all its work so far",
-        arguments: [(1, true), (20, false)] as [(Int64, Bool)])
-    func repeats(hoursRun: Int64, moves: Bool) {
+    @Test("a job is moved to save money only if it resumes", arguments: [true, false])
+    func repeats(resumes: Bool) {
         var world = Self.move {
-            $0.stopCost = StopCost(.noCheckpoints)
-            $0.runTime = RunTime(startSeconds: 1_000_000 - hoursRun * 3600, estimateSeconds: 22 * 3600)
+            $0.stopCost = StopCost(resumes ? .checkpoints(seconds: 1800) : .noCheckpoints)
+            $0.runTime = RunTime(startSeconds: 1_000_000 - 3600, estimateSeconds: 22 * 3600)
         }
-        #expect(world.answerEvictions() == (moves ? ["try a"] : []))
+        #expect(world.answerEvictions() == (resumes ? ["try a"] : []))
     }
-}
-
-extension CapacityWorld {
-    /// Answers the open evictions and dry runs, by default with success, and returns them in short form.
-    @discardableResult
-    mutating func answerEvictions(_ results: [String: ActionResult] = [:]) -> [String] {
-        let calls = exchange(&self.actions, with: []).filter { if case .evict = $0.kind { true } else { false } }
-        self.apply(calls.map { .finished($0.id, results[$0.target.key.name] ?? .succeeded) })
-        return calls.map { "\($0.isDryRun ? "try" : "evict") \($0.target.key.name)" }.sorted()
-    }
-
 }

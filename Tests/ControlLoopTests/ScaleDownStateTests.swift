@@ -64,8 +64,11 @@ struct ScaleDownStateTests {
         var state = ConsolidationState()
         state.failed(waitMillis: 10, 0)
         #expect(state.notBeforeMillis == 10)
-        state.failed(waitMillis: 10, 0)
-        #expect(state.notBeforeMillis == 20)
+        // Another node of the same attempt.
+        state.failed(waitMillis: 10, 1)
+        #expect(state.notBeforeMillis == 10)
+        state.failed(waitMillis: 10, 10)
+        #expect(state.notBeforeMillis == 30)
         state.succeeded()
         state.failed(waitMillis: 10, 100)
         #expect(state.notBeforeMillis == 110)

@@ -18,6 +18,10 @@ public struct ConsolidationPlanner: Sendable {
     package var restartHours = 0.0
     /// Whether pods may be moved together, as far as the `Limits` do not say.
     package var mayMove: @Sendable ([PodState]) -> Bool = { _ in true }
+    /// The prices of the nodes that are given up once they are empty, in millionths of a dollar per hour.
+    package var nodePrices: [NodeName: Int64] = [:]
+    /// A job that may end at any time moves only to save what its own devices cost in so many hours.
+    private static let leastGainHours: Double = 2
     /// The maximum number of under-used nodes that are tried in one call, highest savings first.
     public var trialLimit = 16
     public var configuration: PlannerConfiguration
@@ -114,32 +118,54 @@ public struct ConsolidationPlanner: Sendable {
         }
         var trials = 0
         for node in byPrice where node.emptySinceSeconds == nil && trials < self.trialLimit {
-            guard ledger.mayScaleDown(node), let pods = ledger.movablePods(on: node.name), !pods.isEmpty,
-                ledger.mayMove(pods),
-                self.isWorthMoving(
-                    pods.map { ledger.snapshot.pods[$0] }, off: node.name, ledger.snapshot, atSeconds: now)
+            guard ledger.mayScaleDown(node), let indexes = ledger.movablePods(on: node.name), !indexes.isEmpty,
+                ledger.mayMove(indexes), case let pods = indexes.map({ ledger.snapshot.pods[$0] }),
+                case let gain = self.gainHours(moving: pods, off: node.name, ledger.snapshot, atSeconds: now), gain > 0
             else { continue }
             trials += 1
-            if let moves = try ledger.moves(of: pods, awayFrom: node.name) {
+            if let moves = try ledger.moves(of: indexes, awayFrom: node.name),
+                case let added = self.addedCost(of: moves, in: ledger.snapshot, atSeconds: now),
+                added == 0 || added < gain * Double(node.pricePerHourMicroUSD)
+            {
                 ledger.scaleDown(node, moves: moves)
             }
         }
         return ledger.scaleDowns
     }
 
-    /// Whether nothing protects the pods, and the cost of the node over `savingHours` exceeds the cost of the disruption: the
-    /// work that the pods lose, and their Jobs' back-off. Both are valued at the node's price per device, so a gang on many
-    /// nodes counts with all of its devices.
-    package func isWorthMoving(
-        _ pods: [PodState], off name: NodeName, _ snapshot: ClusterSnapshot, atSeconds now: Int64
-    ) -> Bool {
-        guard self.mayMove(pods) else { return false }
-        let node = snapshot.nodeIndex(of: name).map { snapshot.nodes[$0] } ?? NodeState(name: name)
-        let work = MovedWork(pods: pods, nowSeconds: now)
-        let lostHours = work.lostHours(usually: self.lostWorkHours) + self.restartHours + work.backOffHours
-        guard work.repeats else { return self.savingHours > lostHours * Self.share(of: pods, on: node) }
-        // Berth has paid for the whole node while the job did this work.
-        return min(self.savingHours, work.remainingHours) > lostHours * max(1, Self.share(of: pods, on: node))
+    /// The hours for which the pods would keep the node, less the cost of the disruption: the work that the pods lose,
+    /// and their Jobs' back-off. That is valued at the node's price per device, so a gang on many nodes counts with all
+    /// of its devices. 0 if that is too little, or if something protects the pods.
+    package func gainHours(
+        moving pods: [PodState], off name: NodeName, _ snapshot: ClusterSnapshot, atSeconds now: Int64
+    ) -> Double {
+        guard self.mayMove(pods) else { return 0 }
+        let node: NodeState = snapshot.nodeIndex(of: name).map { snapshot.nodes[$0] } ?? NodeState(name: name)
+        let work: MovedWork = MovedWork(pods: pods, nowSeconds: now)
+        let lostHours: Double = work.lostHours(usually: self.lostWorkHours) + self.restartHours + work.backOffHours
+        let share: Double = Self.share(of: pods, on: node)
+        let kept: Lifetime = Lifetime(of: pods.filter { $0.node == name }, within: self.savingHours, atSeconds: now)
+        let gain: Double = kept.hours - lostHours * share
+        // Only an estimate needs a margin.
+        return kept.isCertain || gain > Self.leastGainHours * min(1, share) ? max(0, gain) : 0
+    }
+
+    /// What the destinations are expected to cost after their present pods have ended, in millionths of a dollar.
+    private func addedCost(of moves: [Assignment], in snapshot: ClusterSnapshot, atSeconds now: Int64) -> Double {
+        let destinations: [NodeName: [Assignment]] = Dictionary(grouping: moves, by: \.node)
+        let residents: [NodeName?: [PodState]] = Dictionary(
+            grouping: snapshot.pods.filter {
+                $0.node.map(destinations.keys.contains) == true && !$0.isDaemonOrStaticPod && !$0.isTerminating
+            }, by: \.node)
+        return destinations.sorted { $0.key < $1.key }.reduce(0) { sum, destination in
+            guard let price = self.nodePrices[destination.key] else { return sum }
+            let coming: [PodState] = destination.value.compactMap { snapshot.podIndex(of: $0.pod) }
+                .map { snapshot.pods[$0] }.filter { $0.node != destination.key }
+            let present: [PodState] = residents[destination.key] ?? []
+            let before: Lifetime = Lifetime(of: present, within: self.savingHours, atSeconds: now)
+            let after: Lifetime = Lifetime(of: present + coming, within: self.savingHours, atSeconds: now)
+            return sum + Double(price) * max(0, after.hours - before.hours)
+        }
     }
 
     /// The share of a node's devices that the pods hold, with at least one device counted. The share can exceed 1 if

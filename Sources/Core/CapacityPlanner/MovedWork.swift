@@ -6,18 +6,15 @@ struct MovedWork {
     /// Seconds since 1970.
     let nowSeconds: Int64
 
-    var repeats: Bool { self.pods.contains { $0.stopCost.kind == .repeats } }
-
-    /// The most work that one of the pods loses. Infinite if no saving justifies the move: it would end the work, or
-    /// the work has started from the beginning before, and might never finish.
+    /// The most work that one of the pods loses. Infinite unless all resume or serve: to save money, Berth neither ends
+    /// work nor has it repeated.
     ///
     /// - Parameter usual: For pods that state no time between checkpoints.
     func lostHours(usually usual: Double) -> Double {
         self.pods.map { pod -> Double in
             let run = self.hoursRun(by: pod)
             switch pod.stopCost.kind {
-            case .ends: return .infinity
-            case .repeats: return pod.stopCost.lostRuns.count > 0 ? .infinity : max(run, usual)
+            case .ends, .repeats: return .infinity
             case .serves, .resumes:
                 guard let interval = Self.checkpointHours(of: pod.stopCost) else { return usual }
                 return max(interval / 2, run < interval ? run : 0)

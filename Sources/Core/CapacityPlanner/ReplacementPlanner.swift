@@ -180,10 +180,9 @@ public struct ReplacementPlanner: Sendable {
     private func hours(of workload: Workload, atSeconds now: Int64) -> Hours {
         let (work, usual) = (MovedWork(pods: workload.pods, nowSeconds: now), self.interruptions.lostWorkHours)
         let lost = work.lostHours(usually: usual)
-        let risk = work.repeats ? (lost + min(work.remainingHours, self.savingHours)) / 2 : lost
         return Hours(
             remaining: min(work.remainingHours, self.savingHours), lost: lost, backOff: work.backOffHours,
-            furtherRisk: max(0, risk - usual))
+            furtherRisk: max(0, lost - usual))
     }
 
     /// As many nodes as the devices of the replaced ones' pods need.

@@ -14,12 +14,16 @@ extension Auditor {
             else { continue }
             moved[node, default: []].append(pod)
         }
-        guard let (node, pods) = moved.first else { return }
         // Skip retries, which repeat the eviction of a single pod. The first attempt was already checked.
-        let news = pods.filter { !replica.hasEvicted($0.uid) }
-        guard news.count == pods.count else { return }
-        self.emptiedCount += 1
-        if moved.count > 1 { self.report("\(moved.keys.sorted()) are emptied at once at \(now)") }
+        moved = moved.filter { $0.value.allSatisfy { !replica.hasEvicted($0.uid) } }
+        guard !moved.isEmpty else { return }
+        let nodes: [NodeName] = moved.keys.sorted()
+        let pods: [ObservedPod] = nodes.flatMap { moved[$0] ?? [] }
+        self.emptiedCount += nodes.count
+        if nodes.count > Self.emptyingLimit(of: replica) { self.report("\(nodes) are emptied at once at \(now)") }
+        if let pod = pods.first(where: { $0.state.stopCost.kind == .repeats }) {
+            self.report("\(pod.state.key) repeats its work to save money at \(now)")
+        }
         if let pod = pods.first(where: { $0.state.refusesDisruption }) {
             self.report("\(pod.state.key) is moved against its mark at \(now)")
         }
@@ -35,17 +39,24 @@ extension Auditor {
         }
         for budget in replica.view.budgets
         where pods.count(where: { budget.covers($0.state) }) > budget.disruptionsAllowed {
-            self.report("the budget \(budget.name) does not allow what is moved off \(node) at \(now)")
+            self.report("the budget \(budget.name) does not allow what is moved off \(nodes) at \(now)")
         }
         // The other autoscaler buys for ordinary pods without devices.
         let isPlain = pods.allSatisfy { $0.mechanism == .scheduler && !$0.state.usesDevices }
         if isPlain, replica.view.pools.allSatisfy(\.isBesideAutoscaler) { return }
-        self.checkRoom(for: keys, besides: node, of: replica, atMillis: now)
+        self.checkRoom(for: keys, besides: nodes, of: replica, atMillis: now)
+    }
+
+    /// The pool's budget, or else a tenth of its machines.
+    private static func emptyingLimit(of replica: SimulatedReplica) -> Int {
+        guard var pool = replica.view.pools.first else { return 1 }
+        pool.nodeCount = pool.maxNodes
+        return pool.disruptionLimit(atSeconds: 0) ?? (pool.nodeCount + 9) / 10
     }
 
     /// Checks that all moved pods fit on the other nodes, assuming that no other pod is added or removed.
     private mutating func checkRoom(
-        for moved: Set<PodKey>, besides node: NodeName, of replica: SimulatedReplica, atMillis now: Int64
+        for moved: Set<PodKey>, besides nodes: [NodeName], of replica: SimulatedReplica, atMillis now: Int64
     ) {
         guard let published = replica.loop.published else { return }
         let places = Dictionary(published.plan.assignments.map { ($0.pod, $0.node) }) { $1 }
@@ -54,15 +65,15 @@ extension Auditor {
             if let place = places[pod.key] { pod.schedulingPhase = .bound(place) }
             if moved.contains(pod.key) {
                 pod.schedulingPhase = .pending
-            } else if pod.node == nil || pod.node == node {
+            } else if pod.node.map(nodes.contains) ?? true {
                 return nil
             }
             return pod
         }
         let snapshot = ClusterSnapshot(
-            nodes: published.snapshot.nodes.filter { $0.name != node }, pods: pods, groups: published.snapshot.groups,
-            topology: published.snapshot.topology)
+            nodes: published.snapshot.nodes.filter { !nodes.contains($0.name) }, pods: pods,
+            groups: published.snapshot.groups, topology: published.snapshot.topology)
         guard let plan = try? Planner().plan(snapshot) else { return }
-        if let pod = plan.pending.first { self.report("\(pod.pod) is moved off \(node) and has no place at \(now)") }
+        if let pod = plan.pending.first { self.report("\(pod.pod) is moved off \(nodes) and has no place at \(now)") }
     }
 }

@@ -14,6 +14,7 @@ extension Auditor {
         for case .evict(let target, .replaced(let node)) in actions.map(\.kind) where !replica.hasEvicted(target.uid) {
             guard let pod = replica.loop.pod(target.key)?.state else { continue }
             if pod.refusesDisruption { self.report("\(target.key) is moved off \(node) against its mark at \(now)") }
+            if pod.stopCost.kind == .repeats { self.report("\(target.key) repeats its work to save money at \(now)") }
             guard let gang = pod.group else { continue }
             let left = replica.view.pods.values.filter {
                 $0.state.group == gang && $0.state.node != nil && !$0.state.isTerminating

@@ -202,6 +202,8 @@ struct SimulatedCloud {
         pool.launchesFailLate = seller == .karpenter
         if seller == .autoscaler { pool.launchWaitSeconds = 90 }
         pool.reusesLeavingNodes = seller == .autoscaler
+        // By default, so small a pool empties one node at a time.
+        if maxNodes.isMultiple(of: 2) { pool.disruptionBudgets = [NodeDisruptionBudget(limit: .count(3))] }
         // Money ends before `maxNodes` does.
         if maxNodes > 4, kept == 0 { pool.spendLimits = [SpendLimit(.total, maxPerHourMicroUSD: 30_000_000)] }
         return SimulatedCloud(pools: [pool], seller: seller)

@@ -74,8 +74,10 @@ struct MoveCandidates {
     }
 
     private func protection(of pods: [PodState], for purpose: MovePurpose) -> MoveObstacle? {
-        if purpose == .drift, pods.contains(where: { $0.stopCost.kind == .repeats }) { return .finishesFirst }
-        if self.view.mayEvict(pods, for: .move, self.ledger, going: self.going, purpose: purpose) { return nil }
+        if self.view.mayEvict(pods, for: .move, self.ledger, going: self.going, purpose: purpose) {
+            // Only a gang that waits is worth the repeated work, and only if `queue.moves` says so.
+            return purpose != .gang && pods.contains(where: \.repeatsWork) ? .finishesFirst : nil
+        }
         if let protection = self.ledger.obstacle(to: pods, for: .move) { return .protected(protection) }
         return pods.allSatisfy { self.view.canMove($0.key) } ? .protected(.impliedBudget) : .cannotLeave
     }

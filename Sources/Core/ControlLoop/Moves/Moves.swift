@@ -43,9 +43,7 @@ struct Moves: Sendable {
             pause(
                 pods.filter { $0.replica.map { view.impliedBudget(of: $0.service).replicaCount < 2 } ?? true },
                 forMillis: view.configuration.restMillis)
-            if noticeEnd > view.now || pods.contains(where: { $0.replica != nil }) {
-                holds.keep(move.places, forPodsEvictedAt: noticeEnd, view)
-            }
+            holds.keep(move.places, forPodsEvictedAt: noticeEnd, view)
             return evict { _ in .consolidated(node) }
         case .cheaperNodes, .cheaperNodeAtLimit, .drift:
             let replacement: Replacement = Replacement(

@@ -55,14 +55,20 @@ struct ScaleDowns: Sendable {
         self.idleSince[name] = nil
     }
 
-    /// Notes a new pod, which may replace an evicted one.
+    /// Notes a new pod, which may replace an evicted one. It counts for the node that has awaited one the longest.
     mutating func noteReturn(of pod: PodState, _ gangs: GangDirectory) {
-        for case (let name, .emptying(var emptying)) in self.steps where !emptying.returns.isEmpty {
-            let workload = StandIn.Workload(of: pod, gangs)
-            guard let index = emptying.returns.firstIndex(where: { $0.workload == workload }) else { continue }
-            emptying.returns[index].arrived.insert(pod.key)
-            self.steps[name] = .emptying(emptying)
+        guard !self.steps.isEmpty else { return }
+        let workload: StandIn.Workload = StandIn.Workload(of: pod, gangs)
+        let awaiting: [(name: NodeName, emptying: Emptying, index: Int)] = self.emptying.compactMap { name, emptying in
+            emptying.returns.firstIndex { $0.workload == workload }.map { (name, emptying, $0) }
         }
+        func rank(_ entry: (name: NodeName, emptying: Emptying, index: Int)) -> (Int, Instant) {
+            let awaited: AwaitedReturn = entry.emptying.returns[entry.index]
+            return (awaited.arrived.count < awaited.count ? 0 : 1, entry.emptying.evictedMillis ?? .max)
+        }
+        guard var first = awaiting.min(by: { rank($0) < rank($1) }) else { return }
+        first.emptying.returns[first.index].arrived.insert(pod.key)
+        self.steps[first.name] = .emptying(first.emptying)
     }
 
     /// - Returns: Since when the taint of a draining node has been seen; nil if the node is not tainted.

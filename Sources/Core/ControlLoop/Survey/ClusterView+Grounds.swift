@@ -52,7 +52,7 @@ extension ClusterView {
             self.addMembers(of: Set(gang + moved.compactMap(\.group)), to: &grounds)
             let leaving = move.nodes.isEmpty ? nil : move.nodes
             grounds.rules = [
-                self.isBlind, move.purpose == .emptying && self.decisions.isEvicting,
+                self.isBlind, move.purpose == .emptying && self.isEvictingBesidesEmptying,
                 MoveCandidates(self).obstacle(to: moved, for: move.purpose, leaving: leaving) == nil,
             ]
         case .answer: grounds.answers = self.interrupted.answers

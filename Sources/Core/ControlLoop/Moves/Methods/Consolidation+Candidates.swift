@@ -8,7 +8,7 @@ extension Consolidation {
         _ view: ClusterView
     ) -> ConsolidationQuestion {
         let fixed = snapshot.pods.filter {
-            $0.stopCost.kind == .repeats || EvictionCause.move.protection(of: $0, isYoung: false) != nil
+            $0.repeatsWork || EvictionCause.move.protection(of: $0, isYoung: false) != nil
                 || !view.quotasAllowSuccessors(of: [$0])
                 || view.pods[$0.key]?.replica.map { !$0.isReady || $0.isSafeToEvict } == true
         }
@@ -19,14 +19,36 @@ extension Consolidation {
             pools: view.poolsWithoutLeaving.map { pool in
                 [pool.minNodes, pool.maxNodes, pool.nodeCount, pool.priority].map(Int64.init)
                     + pool.offerings.map(\.pricePerHourMicroUSD)
-            })
+            }, hour: view.now.seconds / 3600)
     }
 
-    /// Bought nodes with pods, in pools that allow consolidation: most expensive first, then those with the fewest
-    /// pods, then by name.
+    /// How many more nodes of each pool may be emptied now. Without an active budget, a tenth of the pool's nodes may be
+    /// at once, rounded up. The trials count the budgets.
+    static func allowances(_ view: ClusterView) -> [String: Int] {
+        var counts: [String: Int] = [:]
+        for pool in view.countedPools {
+            let hasBudget: Bool = pool.disruptionLimit(for: .underutilized, atSeconds: view.wallSeconds) != nil
+            counts[pool.name] = hasBudget ? .max : (pool.nodeCount + 9) / 10
+        }
+        for (name, _) in view.scaleDowns.emptying {
+            if let pool = view.nodes[name].flatMap(view.claim)?.pool { counts[pool]? -= 1 }
+        }
+        return counts
+    }
+
+    /// Most expensive first, then those with the fewest pods, then by name.
+    func inOrder(_ nodes: [NodeName], _ view: ClusterView) -> [NodeName] {
+        nodes.map { name -> (Int64, Int, NodeName) in
+            let price: Int64 = view.nodes[name].flatMap(view.claim).map(view.price) ?? 0
+            return (-price, self.state.occupancy[name]?.pods.count ?? 0, name)
+        }.sorted(by: <).map(\.2)
+    }
+
+    /// Bought nodes with pods, in pools that allow consolidation, `inOrder`. Those with a job that would repeat its
+    /// work are left out.
     func candidates(_ view: ClusterView) -> [ConsolidationPlanner.OwnedNode] {
         let pools = Set(view.templates.pools.filter(\.movesPods).map(\.name))
-        var owned: [ConsolidationPlanner.OwnedNode] = []
+        var owned: [NodeName: ConsolidationPlanner.OwnedNode] = [:]
         for launch in view.launches.all where pools.contains(launch.claim.pool) {
             // Earlier releases recorded a rest in the claim of the nodes to which they moved pods.
             let restsUntil = min(
@@ -36,16 +58,13 @@ extension Consolidation {
             for machine in launch.claim.machines(.joined) {
                 guard let node = view.cluster.node(of: machine), view.scaleDowns[node.name] == nil,
                     view.interrupted.notices[node.name] == nil,
-                    self.state.occupancy[node.name] != nil, node.slice == nil
+                    self.state.occupancy[node.name] != nil, node.slice == nil,
+                    !view.cluster.pods(on: node.name).contains(where: \.state.repeatsWork)
                 else { continue }
-                owned.append(view.owned(node, by: launch.claim))
+                owned[node.name] = view.owned(node, by: launch.claim)
             }
         }
-        let podCounts = self.state.occupancy.mapValues(\.pods.count)
-        return owned.sorted { one, other in
-            (other.pricePerHourMicroUSD, podCounts[one.name] ?? 0, one.name)
-                < (one.pricePerHourMicroUSD, podCounts[other.name] ?? 0, other.name)
-        }
+        return self.inOrder(Array(owned.keys), view).compactMap { owned[$0] }
     }
 
     /// For each candidate, when its pods may be moved: once the node has had the same pods for `consolidateMillis`, and they have rested.
@@ -58,4 +77,9 @@ extension Consolidation {
             return max(since + view.consolidateMillis(of: node.name), restEnd)
         }
     }
+}
+
+extension PodState {
+    /// Whether the pod belongs to a job whose successor would start from the beginning.
+    var repeatsWork: Bool { self.stopCost.kind == .repeats && !self.isDaemonOrStaticPod }
 }

@@ -2,7 +2,7 @@ import CapacityPlanner
 import SchedulingCycle
 import SchedulingModel
 
-/// Finds under-used nodes whose pods fit elsewhere. They are emptied one at a time:
+/// Finds under-used nodes whose pods fit elsewhere. Several are emptied side by side, each in these steps:
 /// 1. Berth taints the node, and waits until no binding to the node can still be in progress.
 /// 2. It plans the cluster without the node. The plan must place all pods of the node and all members of their gangs.
 /// 3. It evicts these pods together.
@@ -16,10 +16,11 @@ struct Consolidation: Sendable {
     /// When a node may next be judged differently without any event.
     private(set) var nextSurvey: Instant?
 
-    private static let trialsPerSurvey = 4
+    /// A survey ends after so many trials that fail, or so many that pass. Each costs a plan of the whole cluster.
+    private static let trialLimits: (failed: Int, passed: Int) = (4, 16)
 
-    /// Chooses a node to empty, or moves the pods of the node chosen earlier. Both happen only while no launch and no
-    /// eviction is in progress.
+    /// Chooses nodes to empty, or moves the pods of those chosen earlier. Both happen only while no launch is in
+    /// progress, and no eviction for another reason.
     ///
     /// - Parameters:
     ///   - reserved: Nodes that pods of interrupted nodes will need. They are not emptied, and no pod is moved there.
@@ -29,15 +30,21 @@ struct Consolidation: Sendable {
     ) throws(RefusedPlan) -> [Proposal] {
         self.noteOccupancy(view)
         self.state.lookAgain(atMillis: nil)
-        let emptying = view.scaleDowns.emptying
-        let isCalm = !isBuying && Self.isCalm(view) && plan.preemptions.isEmpty
-        guard let due = emptying.first(where: { $0.value.isDue && $0.value.evictedMillis == nil })?.key else {
-            return emptying.isEmpty && isCalm ? try self.choose(plan, snapshot, besides: reserved, view) : []
+        let chosen: [(key: NodeName, value: Emptying)] = view.scaleDowns.emptying.filter { $1.evictedMillis == nil }
+        let isCalm: Bool = !isBuying && Self.isCalm(view) && plan.preemptions.isEmpty
+        // Nothing keeps the places of the chosen nodes' pods until their moves begin.
+        guard !chosen.isEmpty else { return isCalm ? try self.choose(plan, snapshot, besides: reserved, view) : [] }
+        let due: [NodeName] = self.inOrder(chosen.filter(\.value.isDue).map(\.key), view)
+        guard isCalm, !due.isEmpty else { return due.map(Proposal.cancelEmptying) }
+        var trials: MoveTrials = MoveTrials(plan, snapshot, closing: reserved, view)
+        var proposals: [Proposal] = []
+        for name in due {
+            let move: Move? = reserved.contains(name) ? nil : try trials.addMove(off: name)
+            proposals.append(move.map(Proposal.move) ?? .cancelEmptying(name))
         }
-        guard isCalm, emptying.allSatisfy({ $0.value.evictedMillis == nil }), !reserved.contains(due),
-            let move = try MoveTrials(plan, snapshot, closing: reserved, view).move(off: due)
-        else { return [.cancelEmptying(due)] }
-        return [.move(move)]
+        // The next nodes need not wait until these are empty.
+        self.state.lookAgain(atMillis: view.now + view.configuration.settleMillis)
+        return proposals
     }
 
     /// Sets `nextSurvey`. Called at the end of a survey.
@@ -58,10 +65,10 @@ struct Consolidation: Sendable {
         self.nextSurvey = surveyed.nextSurvey
     }
 
-    /// Whether the pools have been listed, and no eviction or launch is in progress. Launches past their join deadline
-    /// do not count, because a launch may wait in a cloud's queue for days.
+    /// Whether the pools have been listed, and no launch or other eviction is in progress. Launches past their join
+    /// deadline do not count, because a launch may wait in a cloud's queue for days.
     private static func isCalm(_ view: ClusterView) -> Bool {
-        view.launches.areListed(view.templates.pools) && !view.decisions.isEvicting
+        view.launches.areListed(view.templates.pools) && !view.isEvictingBesidesEmptying
             && view.launches.busy.allSatisfy { !$0.isUnderWay || view.now >= view.launches.joinDeadline($0) }
     }
 
@@ -78,7 +85,12 @@ struct Consolidation: Sendable {
     private mutating func choose(
         _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, _ view: ClusterView
     ) throws(RefusedPlan) -> [Proposal] {
-        let candidates = self.candidates(view).filter { !reserved.contains($0.name) }
+        var allowances: [String: Int] = Self.allowances(view)
+        let destinations: Set<NodeName?> = Set(
+            snapshot.pods.filter { $0.standIn?.cause == .moved }.map(\.nominatedNode))
+        let candidates: [ConsolidationPlanner.OwnedNode] = self.candidates(view).filter {
+            !reserved.contains($0.name) && !destinations.contains($0.name) && allowances[$0.pool, default: 0] > 0
+        }
         let movableTimes = self.movableTimes(candidates, view)
         let quiet = zip(candidates, movableTimes).filter { $0.1 <= view.now }.map(\.0)
         let next = movableTimes.earliest(after: view.now)
@@ -95,13 +107,30 @@ struct Consolidation: Sendable {
             self.state.lookAgain(atMillis: next)
             return []
         }
-        let trials = MoveTrials(plan, snapshot, closing: reserved, view)
+        var trials: MoveTrials = MoveTrials(plan, snapshot, closing: reserved, view)
         self.state.beginTrials(nextMillis: view.now + view.configuration.settleMillis)
-        for node in untried.prefix(Self.trialsPerSurvey) {
+        var (proposals, failures, taken): ([Proposal], Int, Set<NodeName>) = ([], 0, [])
+        for node in untried where allowances[node.pool, default: 0] > 0 && !taken.contains(node.name) {
+            guard failures < Self.trialLimits.failed, proposals.count < Self.trialLimits.passed else {
+                return proposals
+            }
             self.state.noteTrial(of: node.name)
-            if try trials.canEmpty(node) { return [.beginEmptying(node.name)] }
+            guard let move = try trials.addMove(off: node.name) else {
+                failures += 1
+                continue
+            }
+            proposals.append(.beginEmptying(node.name))
+            allowances[node.pool]? -= 1
+            taken.formUnion(move.places.map(\.node))
         }
-        if untried.count <= Self.trialsPerSurvey { self.state.lookAgain(atMillis: next) }
-        return []
+        if proposals.isEmpty { self.state.lookAgain(atMillis: next) }
+        return proposals
+    }
+}
+
+extension ClusterView {
+    /// Whether pods are being evicted for any other reason than to empty their node.
+    var isEvictingBesidesEmptying: Bool {
+        self.decisions.evictions.values.contains { if case .consolidated = $0 { false } else { true } }
     }
 }

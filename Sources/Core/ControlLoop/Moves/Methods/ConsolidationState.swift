@@ -1,7 +1,7 @@
 import CapacityPlanner
 import SchedulingModel
 
-/// All inputs, except time, to the decision whether a node can be emptied. A rejected node is tried again
+/// All inputs to the decision whether a node can be emptied. A rejected node is tried again
 /// only after an input has changed.
 struct ConsolidationQuestion: Hashable {
     /// The digest of the snapshot.
@@ -14,6 +14,8 @@ struct ConsolidationQuestion: Hashable {
     var staying: Set<NodeName>
     /// The current limits, counts and prices of each pool.
     var pools: [[Int64]]
+    /// The move of a job pays more as the job gets older.
+    var hour: Int64
 }
 
 /// What the leader remembers for moving pods off under-used nodes. A restart loses this state, except for what taints
@@ -34,6 +36,7 @@ struct ConsolidationState: Sendable {
     /// No attempt begins before this time: trials cost time, and failed attempts disturb pods for nothing.
     private(set) var notBeforeMillis = Instant.min
     private var failures = 0
+    private var pauseEnd: Instant = .min
 
     /// - Parameter pods: UIDs of the pods on each bought node.
     mutating func noteOccupancy(_ pods: [NodeName: Set<String>], _ now: Instant) {
@@ -81,9 +84,11 @@ struct ConsolidationState: Sendable {
 
     mutating func succeeded() { self.failures = 0 }
 
-    /// Delays the next attempt, longer after each failure.
+    /// Delays the next attempt, longer after each failure. The nodes that were emptied side by side count as one.
     mutating func failed(waitMillis wait: Int64, _ now: Instant) {
-        self.notBeforeMillis = now + wait << Int64(min(self.failures, 6))
+        guard now >= self.pauseEnd else { return }
+        self.pauseEnd = now + wait << Int64(min(self.failures, 6))
+        self.notBeforeMillis = self.pauseEnd
         self.failures += 1
     }
 }

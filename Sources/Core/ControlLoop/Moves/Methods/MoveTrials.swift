@@ -2,12 +2,15 @@ import CapacityPlanner
 import SchedulingCycle
 import SchedulingModel
 
-/// Tries whether the pods of a node fit elsewhere, once the present plan has been carried out.
+/// Tries whether the pods of a node fit elsewhere, once the present plan and the moves that were added have been
+/// carried out.
 struct MoveTrials {
     private let view: ClusterView
-    private let trial: Trial
+    private var trial: Trial
     private let snapshot: ClusterSnapshot
-    private let limits: ConsolidationPlanner.Limits
+    private var limits: ConsolidationPlanner.Limits
+    private var pools: [NodePool]
+    private var candidates: MoveCandidates
     private var planner: ConsolidationPlanner
 
     /// - Parameter reserved: Nodes that get no further pods.
@@ -16,58 +19,72 @@ struct MoveTrials {
         self.trial = Self.settled(plan, snapshot, closing: reserved, view)
         self.snapshot = self.trial.snapshot
         self.limits = Self.limits(self.snapshot, view)
+        self.pools = view.poolsWithoutLeaving
+        self.candidates = MoveCandidates(view)
         self.planner = ConsolidationPlanner()
         self.planner.lostWorkHours = view.configuration.interruptions.lostWorkHours
         self.planner.restartHours = view.configuration.interruptions.restartHours
+        self.planner.nodePrices = Purchasing.nodePrices(view)
+    }
+
+    /// Adds the move of all pods off the node. No later move takes them away again.
+    ///
+    /// - Returns: The move; nil if the pods must stay.
+    mutating func addMove(off name: NodeName) throws(RefusedPlan) -> Move? {
+        guard let node = self.view.nodes[name], let claim = self.view.claim(of: node) else { return nil }
+        let before: (ConsolidationPlanner.Limits, [NodePool]) = (self.limits, self.pools)
+        // A closed node already counts as being scaled down. The trial must not count its removal twice.
+        if self.view.scaleDowns[name] != nil { self.count(1, in: claim.pool) }
+        guard let move = try self.move(off: self.view.owned(node, by: claim)) else {
+            (self.limits, self.pools) = before
+            return nil
+        }
+        self.count(-1, in: claim.pool)
+        self.candidates.add([name])
+        self.limits.protectedPods.formUnion(move.pods)
+        self.trial.move(Set(move.places.map(\.pod)))
+        self.trial.start(move.places)
+        self.trial.remove([name])
+        return move
+    }
+
+    private mutating func count(_ nodeCount: Int, in pool: String) {
+        self.limits.nodeBudgets[pool]? += nodeCount
+        for index in self.pools.indices where self.pools[index].name == pool {
+            self.pools[index].nodeCount += nodeCount
+        }
+    }
+
+    private mutating func move(off node: ConsolidationPlanner.OwnedNode) throws(RefusedPlan) -> Move? {
         // The planner counts the pools' budgets itself.
-        self.planner.mayMove = { [candidates = MoveCandidates(view)] in
+        self.planner.mayMove = { [candidates = self.candidates] in
             candidates.obstacle(to: $0, for: .emptying, leaving: []) == nil
         }
-    }
-
-    /// Whether all pods of a node that is not closed yet can move.
-    func canEmpty(_ node: ConsolidationPlanner.OwnedNode) throws(RefusedPlan) -> Bool {
-        try self.move(off: node, self.limits, self.view.poolsWithoutLeaving) != nil
-            || !self.podsForAutoscaler(on: node, self.limits, self.view.poolsWithoutLeaving).isEmpty
-    }
-
-    /// The move of all pods off a node that is being emptied; nil if they must stay.
-    func move(off name: NodeName) throws(RefusedPlan) -> Move? {
-        guard let node = self.view.nodes[name], let claim = self.view.claim(of: node) else { return nil }
-        // The node already counts as being scaled down. Add it back to the pool's count and budget, so that the trial
-        // does not count its removal twice.
-        var limits = self.limits
-        if let budget = limits.nodeBudgets[claim.pool] { limits.nodeBudgets[claim.pool] = budget + 1 }
-        var pools = self.view.poolsWithoutLeaving
-        for index in pools.indices where pools[index].name == claim.pool { pools[index].nodeCount += 1 }
-        let owned = self.view.owned(node, by: claim)
-        guard let move = try self.move(off: owned, limits, pools) else {
-            let pods = self.podsForAutoscaler(on: owned, limits, pools)
-            return pods.isEmpty ? nil : Move(purpose: .emptying, places: [], nodes: [name], unplaced: pods)
-        }
-        return Move(purpose: .emptying, places: move.moves, nodes: [name])
+        let planned: [ConsolidationPlanner.ScaleDown] = try self.planner.plan(
+            self.trial, owned: [node], pools: self.pools, limits: self.limits, atSeconds: self.view.wallSeconds)
+        if let places = planned.first?.moves { return Move(purpose: .emptying, places: places, nodes: [node.name]) }
+        let pods: [PodKey] = self.podsForAutoscaler(on: node)
+        return pods.isEmpty ? nil : Move(purpose: .emptying, places: [], nodes: [node.name], unplaced: pods)
     }
 
     /// The pods of a node with accelerators, if all of them may be evicted for another autoscaler to serve; otherwise
     /// none. Each must be able to run on a plain node, and together they must use at most half of this one.
-    private func podsForAutoscaler(
-        on owned: ConsolidationPlanner.OwnedNode, _ limits: ConsolidationPlanner.Limits, _ pools: [NodePool]
-    ) -> [PodKey] {
-        guard !owned.mustStay, limits.nodeBudgets[owned.pool] ?? 1 > 0, let node = self.view.nodes[owned.name],
-            let pool = pools.first(where: { $0.name == owned.pool }), pool.isBesideAutoscaler,
+    private func podsForAutoscaler(on owned: ConsolidationPlanner.OwnedNode) -> [PodKey] {
+        guard !owned.mustStay, self.limits.nodeBudgets[owned.pool] ?? 1 > 0, let node = self.view.nodes[owned.name],
+            let pool = self.pools.first(where: { $0.name == owned.pool }), pool.isBesideAutoscaler,
             pool.nodeCount > pool.minNodes, !node.devicePools.isEmpty || node.claimableDevices != nil
         else { return [] }
-        let pods = self.snapshot.pods.filter { $0.node == node.name && !$0.isDaemonOrStaticPod }
+        let pods = self.trial.pods.filter { $0.node == node.name && !$0.isDaemonOrStaticPod }
         let plain = NodeState(
             name: NodeName("(plain)"), labels: node.labels.filter { Self.plainLabels.contains($0.key) })
         let mayGo = pods.allSatisfy { pod in
-            !limits.protectedPods.contains(pod.key) && !pod.isTerminating
+            !self.limits.protectedPods.contains(pod.key) && !pod.isTerminating
                 && self.view.pods[pod.key].map(self.view.isLeftToAutoscaler) ?? false
                 && pod.constraints.selects(plain) && pod.constraints.volumes.allow(plain)
         }
         let total = pods.reduce(into: ResourceAmounts()) { $0.add($1.requests) }
         guard mayGo, total.entries.allSatisfy({ !$0.name.isExtended && $0.amount <= node.allocatable[$0.name] / 2 }),
-            self.planner.isWorthMoving(pods, off: node.name, self.snapshot, atSeconds: self.view.wallSeconds)
+            self.planner.gainHours(moving: pods, off: node.name, self.snapshot, atSeconds: self.view.wallSeconds) > 0
         else { return [] }
         return pods.map(\.key)
     }
@@ -76,16 +93,6 @@ struct MoveTrials {
     private static let plainLabels: Set<String> = [
         "kubernetes.io/os", "kubernetes.io/arch", "topology.kubernetes.io/zone", "topology.kubernetes.io/region",
     ]
-
-    /// The result of `ConsolidationPlanner` for moving all pods off this node alone; nil if the node must stay.
-    private func move(
-        off node: ConsolidationPlanner.OwnedNode, _ limits: ConsolidationPlanner.Limits,
-        _ pools: [NodePool]
-    ) throws(RefusedPlan) -> ConsolidationPlanner.ScaleDown? {
-        try self.planner.plan(
-            self.trial, owned: [node], pools: pools, limits: limits, atSeconds: self.view.wallSeconds
-        ).first
-    }
 
     private static func limits(_ snapshot: ClusterSnapshot, _ view: ClusterView) -> ConsolidationPlanner.Limits {
         var limits = view.scaleDownLimits(for: .underutilized)

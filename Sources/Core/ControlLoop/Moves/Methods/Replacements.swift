@@ -102,13 +102,12 @@ struct Replacements: Sendable {
             seen.formUnion(nodes)
             if self.worthRetrying.contains(first) { self.look(at: self.pauseEnds[first]) }
             guard closed.isDisjoint(with: nodes), self.pauseEnds[first] == nil, var workload = view.workload(on: first),
-                !Self.isBeingEvicted(workload, view)
+                !Self.isBeingEvicted(workload, view), !workload.pods.contains(where: \.repeatsWork)
             else { continue }
             if case let ripe = view.earliestMove(of: workload.pods, on: first), ripe > view.now {
                 self.look(at: ripe)
                 continue
             }
-            // Only the snapshot has the runs that the pods have lost.
             workload.pods = workload.pods.map(trials.planned)
             let offers: [ReplacementPlanner.Offer] = trials.offers(
                 for: &workload, pools, leaving, atSeconds: view.wallSeconds)
