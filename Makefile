@@ -124,9 +124,10 @@ bench-compare: build #: the time and memory of berth compare for a busy week on 
 bench-teams: build #: replay the job lists in LISTS=folder with guarantees, beside a cluster for each team
 	@Scripts/bench_teams.py .build/release/berth $(LISTS) $(ARGS)
 
-bench-bill: build #: price the job lists in LISTS=folder on the spot traces in TRACES=folder
+bench-bill: build #: price the job lists in LISTS=folder on the spot traces in TRACES=folder, and on machines of several sizes
 	@Scripts/bench_bill.py .build/release/berth $(LISTS) $(TRACES)
 	@Scripts/bench_unprepared.py .build/release/berth $(LISTS) $(TRACES)
+	@Scripts/bench_sizes.py .build/release/berth $(LISTS) $(TRACES)
 
 bench-services: build #: serve the load in REQUESTS=folder on the spot traces in TRACES=folder, and print outages and cost
 	@Scripts/bench_services.py .build/release/berth $(REQUESTS) $(TRACES)
