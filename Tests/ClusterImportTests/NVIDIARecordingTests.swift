@@ -54,6 +54,15 @@ struct NVIDIARecordingTests {
         #expect(nodes.map(self.devices).first == Self.recordings[now])
     }
 
+    @Test(
+        "twice as many units as the labels count are cards of a second model, unless the machine type has fewer",
+        arguments: [("a: b", "gpu 4×1 15360"), ("karpenter.k8s.aws/instance-gpu-count: '2'", "gpu 2×2 15360")])
+    func twoModels(label: String, expected: String) throws {
+        let node: String = try self.text("whole.yaml").replacing("nvidia.com/gpu: '2'", with: "nvidia.com/gpu: '4'")
+            .replacing("nvidia.com/gpu.machine: unknown", with: label)
+        #expect(ManifestImport.cluster(node).snapshot.nodes.map(self.devices) == [expected])
+    }
+
     @Test("a running gang holds the channels of its ComputeDomain, and a second gang waits")
     func computeDomains() throws {
         let cluster: ImportedCluster = ManifestImport.cluster(try self.text("compute-domains.json"))

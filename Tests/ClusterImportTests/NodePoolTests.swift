@@ -34,6 +34,21 @@ struct NodePoolTests {
         #expect(pools.first?.offerings.first?.template.devicePools.map(\.resource.rawValue) == ["nvidia.com/\(name)"])
     }
 
+    @Test(
+        "the cards that a pool's MIG slices do not need stay whole",
+        arguments: [
+            ("nvidia.com/mig-1g.5gb: '7'", 7), ("nvidia.com/mig-1g.5gb: '28'", 4), ("nvidia.com/mig-1g.5gb: '56'", 0),
+            ("nvidia.com/mig-4g.20gb: '8'", 0), ("nvidia.com/mig-1g.10gb: '8'", 6),
+            ("nvidia.com/mig-1g.5gb: '4', nvidia.com/mig-2g.10gb: '2', nvidia.com/mig-3g.20gb: '2'", 6),
+            ("nvidia.com/mig-1g.5gb: '7', nvidia.com/gpu: '3'", 3),
+        ])
+    func slicedCards(allocatable: String, wholeCount: Int64) {
+        let pools: [NodePool] = self.pools(
+            "{name: a, instanceTypes: [p4d.24xlarge], zones: [x], allocatable: {\(allocatable)}}"
+        ).pools
+        #expect(pools.first?.offerings.first?.template.allocatable[.nvidiaGPU] == wholeCount)
+    }
+
     @Test("a new T4 has the memory that it will report", arguments: ["g4dn.xlarge", "n1-standard-4+1xT4"])
     func reportedMemory(type: String) {
         let pools: [NodePool] = self.pools("{name: a, instanceTypes: [\(type)], zones: [x]}").pools

@@ -9,13 +9,14 @@ extension NodePoolBuilder {
         for entry in settings.reserved.entries {
             allocatable[entry.name] = max(0, allocatable[entry.name] - entry.amount)
         }
-        let declared: [ResourceAmounts] =
-            settings.overlays.filter { $0.applies(to: key) }.map(\.allocatable) + [settings.allocatable]
-        // Renamed time-slices and MIG slices are the machine's cards under another name.
-        if declared.flatMap(\.entries).contains(where: { $0.name.isAccelerator && $0.name.hasVendor(of: .nvidiaGPU) }) {
-            allocatable[.nvidiaGPU] = 0
+        var declared: ResourceAmounts = ResourceAmounts()
+        for amounts in settings.overlays.filter({ $0.applies(to: key) }).map(\.allocatable) + [settings.allocatable] {
+            for entry in amounts.entries { declared[entry.name] = entry.amount }
         }
-        for entry in declared.flatMap(\.entries) { allocatable[entry.name] = entry.amount }
+        if allocatable[.nvidiaGPU] > 0 {
+            allocatable[.nvidiaGPU] = min(allocatable[.nvidiaGPU], machine.wholeCardCount(besides: declared))
+        }
+        for entry in declared.entries { allocatable[entry.name] = entry.amount }
         // The GPU model is known from the machine type, even if no agent labels the node.
         let known = Self.gpuLabels(machine).merging(labels) { $1 }
         let devices = DevicePoolReader.read(

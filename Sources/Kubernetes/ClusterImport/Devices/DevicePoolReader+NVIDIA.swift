@@ -114,6 +114,7 @@ extension DevicePoolReader {
         let replicas: Int64 = max(1, labelled.replicas ?? 1)
         if replicas == 1 { labelled.deviceCount = labelled.deviceCount ?? inMachine }
         guard var cards = labelled.deviceCount else { return labelled }
+        if !isShared, self.mayHaveTwoModels(capacity: capacity, labelledCount: cards) { return labelled }
         // Either a card is lost or the replicas were lowered. Counting fewer cards overfills none.
         if isShared, capacity > cards, capacity < cards.multipliedSaturated(by: replicas),
             capacity.isMultiple(of: replicas)
@@ -128,6 +129,13 @@ extension DevicePoolReader {
             if capacity <= cards.multipliedSaturated(by: replicas) { return labelled }
         }
         return self.counted(resource, on: cards, isolation: labelled.isolation) ?? labelled
+    }
+
+    /// The labels count only one model. So twice as many units are as likely to be whole cards of a second model as two
+    /// slots on each card, and the label that says "not shared" decides. A cloud's machine type has only one model.
+    private func mayHaveTwoModels(capacity: Int64, labelledCount: Int64) -> Bool {
+        capacity == labelledCount.multipliedSaturated(by: 2)
+            && MachineDevices(labels: self.facts.labels.filter { $0.key != "nvidia.com/gpu.count" })?.count == nil
     }
 
     /// The sharing that follows from the kubelet's count. Labels are stale if only the plugin was restarted.
