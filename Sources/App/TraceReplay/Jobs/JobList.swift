@@ -59,19 +59,46 @@ package struct JobList: Sendable {
     package let countsProcessors: Bool
 
     package init(file: String, text: String) throws(TraceError) {
+        do throws(TraceError) { try self.init(reading: text, of: file) } catch {
+            throw Self.longDelimiter(in: text, of: file) ?? error
+        }
+    }
+
+    /// The cause if a header separates its columns by several characters, as after `sacct --delimiter=::`.
+    private static func longDelimiter(in text: String, of file: String) -> TraceError? {
+        let lines = text.split(maxSplits: 20, omittingEmptySubsequences: false, whereSeparator: \.isNewline).prefix(20)
+        for (index, line) in lines.enumerated() {
+            func isOfName(_ character: Character) -> Bool {
+                character.isLetter || character.isNumber || "_ \"".contains(character)
+            }
+            let delimiters: Set<Substring> = Set(line.split(whereSeparator: isOfName))
+            // A doubled separator only adds empty columns.
+            guard delimiters.count == 1, let delimiter = delimiters.first, delimiter.count > 1,
+                !",;\t|".contains(where: { separator in delimiter.allSatisfy { $0 == separator } }),
+                JobColumns.isHeader(line.split { !isOfName($0) }.map(String.init))
+            else { continue }
+            return TraceError(
+                file: file, line: index + 1, field: nil, found: "the delimiter '\(delimiter.prefix(8))'",
+                expected:
+                    "one comma, semicolon, tab or vertical bar: run sacct with --parsable2 and without --delimiter")
+        }
+        return nil
+    }
+
+    private init(reading text: String, of file: String) throws(TraceError) {
         var tables = try StandardWorkloadFormat.table(file: file, text: text).map { [$0] } ?? []
         self.countsProcessors = !tables.isEmpty
         if tables.isEmpty {
             (tables, self.textLineCount) = try TraceTable.all(file: file, text: text, isHeader: JobColumns.isHeader)
         }
-        var (positions, hasDates) = ([Job: Int](), false)
+        var (positions, hasDates, stepCount) = ([Job: Int](), false, 0)
         for table in tables {
             var rows = try JobRows(table)
             if !self.countsProcessors { try rows.refuseDays() }
             for row in 0..<table.rowCount {
                 switch try rows.read(row) {
                 case .job(let job): self.add(job, hasID: rows.columns.hasIDs, positions: &positions)
-                case .step: break
+                case .step: stepCount += 1
                 case .neverStarted: self.neverStartedCount += 1
                 case .withoutEnd: self.withoutEndCount += 1
                 }
@@ -81,6 +108,11 @@ package struct JobList: Sendable {
         }
         guard tables.contains(where: { $0.rowCount > 0 }) else {
             throw TraceError(file: file, line: 1, field: nil, found: "only a header", expected: "a row for each job")
+        }
+        guard stepCount < tables.reduce(0, { $0 + $1.rowCount }) else {
+            throw TraceError(
+                file: file, line: 1, field: nil, found: "only steps, whose IDs have a dot",
+                expected: "a row for each job: run sacct with --allocations")
         }
         guard self.jobs.count <= Self.jobLimit else {
             throw TraceError(

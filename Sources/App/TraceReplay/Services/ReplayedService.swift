@@ -97,7 +97,8 @@ extension ReplayedService {
         }
         // A row of demand has only two numbers, and one may be mistyped.
         func isData(_ row: TableRows.Row) -> Bool {
-            row.cells.count > 1 && row.cells.contains { Double($0) != nil } || row.hasNumbers
+            row.cells.count > 1 && row.cells.contains { Double($0) != nil || TableRows.isFailedFormula($0.utf8) }
+                || row.hasNumbers
         }
         let tables = try TraceTable.all(file: file.path, text: file.text, isData: isData, isHeader: isHeader).tables
         let rows = tables.flatMap { table in (0..<table.rowCount).map { (table: table, row: $0) } }

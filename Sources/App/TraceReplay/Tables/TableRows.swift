@@ -18,7 +18,9 @@ struct TableRows: Sequence, IteratorProtocol {
         var hasSemicolons: Bool = false
 
         /// Whether at least two cells begin with a digit, which tells a row of data from a title or a prompt.
-        var hasNumbers: Bool { self.cells.count { $0.first?.isNumber == true } >= 2 }
+        var hasNumbers: Bool {
+            self.cells.count { $0.first?.isNumber == true || TableRows.isFailedFormula($0.utf8) } >= 2
+        }
     }
 
     private let bytes: [UInt8]
@@ -35,6 +37,13 @@ struct TableRows: Sequence, IteratorProtocol {
     private static let lineFeed = UInt8(ascii: "\n")
     private static let byteOrderMark = Array("\u{feff}".utf8)
     private static let remarks = ["#", "```", "~~~", "sep=", "\"sep="].map { Array($0.utf8) }
+
+    private static let formulaErrors: [String] = ["#DIV/0!", "#N/A", "#NAME?", "#NULL!", "#NUM!", "#REF!", "#VALUE!"]
+
+    /// Whether the text begins with what a spreadsheet writes for a formula without a value. That is no comment.
+    static func isFailedFormula(_ text: some Collection<UInt8>) -> Bool {
+        text.first == UInt8(ascii: "#") && self.formulaErrors.contains { text.starts(with: $0.utf8) }
+    }
 
     /// - Parameter isHeader: Recognises a header on any line. The rows below it have its separator.
     init(_ text: String, isHeader: (([String]) -> Bool)? = nil) {
@@ -73,6 +82,7 @@ struct TableRows: Sequence, IteratorProtocol {
 
     private static func isRemark(_ line: ArraySlice<UInt8>) -> Bool {
         let text = line.drop { $0 <= 0x20 }
+        if self.isFailedFormula(text) { return false }
         return text.allSatisfy { $0 <= 0x20 || "-+|:,;".utf8.contains($0) } || self.remarks.contains(where: text.starts)
     }
 
