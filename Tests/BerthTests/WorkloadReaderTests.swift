@@ -111,6 +111,17 @@ struct WorkloadReaderTests {
         #expect(!page.contains("<script") && page.contains("&lt;script&gt;alert(1)"))
     }
 
+    @Test(
+        "long training without checkpoints gets a range on spot, up to the price on demand", arguments: [true, false])
+    func trainingRange(checkpoints: Bool) async throws {
+        let file = FileManager.default.temporaryDirectory.appendingPathComponent("training-\(UUID().uuidString).yaml")
+        defer { try? FileManager.default.removeItem(at: file) }
+        let text = "training: [{gpus: 8, hoursPerWeek: 40, machine: p4d.24xlarge, checkpoints: \(checkpoints)}]"
+        try Data(text.utf8).write(to: file)
+        let table = await AdviseRun(workloadFiles: [file.path]).respond().standardOutput
+        #expect(table.contains(" to 3,805.99") == !checkpoints, "\(table)")
+    }
+
     @Test("a model server's batch size is its concurrency, and a long delay of its probe its start time")
     func modelServer() throws {
         let reader = try Self.read(

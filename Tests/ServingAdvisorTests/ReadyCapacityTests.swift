@@ -171,6 +171,13 @@ struct ReadyCapacityTests {
         #expect(none.latency.coldShare > 0 && none.latency.coldShare < 0.05)
     }
 
+    @Test("the advice tries no replica at all in place of the assumed one")
+    func triesZero() {
+        let traffic = Traffic(startSeconds: 0, requests: Array(repeating: 0.1, count: 600))
+        let advice: Advice = ServingAdvisor(traffic: traffic, workload: Workload(), pools: [Self.pool()]).advice()
+        #expect(advice.assumptions.first { $0.value == .minReplicas }?.changes.map(\.value) == [0, 2])
+    }
+
     @Test("busy hours become schedules, separately for workdays and weekends if there is a whole week")
     func busyHours() {
         // 1970-01-05 was a Monday.

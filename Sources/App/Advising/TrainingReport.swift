@@ -11,7 +11,9 @@ struct TrainingReport {
         let rows = self.jobs.map { advice in
             [
                 advice.job.name, "\(advice.job.gpuCount)", NumberText.number(advice.job.hoursPerWeek, 1),
-                Self.dollars(advice.onDemand), Self.dollars(advice.spot),
+                Self.dollars(advice.onDemand),
+                Self.dollars(advice.spot)
+                    + (advice.highestSpotDollarsPerMonth.map { " to " + NumberText.number($0, 2) } ?? ""),
                 advice.spot.map { NumberText.percent($0.stretch - 1) } ?? "-",
                 advice.best.map { "\($0.nodeCount) \($0.offering.instanceType), \($0.offering.capacityType.rawValue)" }
                     ?? "no machine type in the pools has suitable GPUs",
@@ -20,8 +22,15 @@ struct TrainingReport {
         return TextTable.lines(
             ["JOB", "GPUS", "HOURS A WEEK", "ON DEMAND $/MONTH", "SPOT $/MONTH", "LOST TO INTERRUPTIONS", "BEST"], rows,
             lastIsText: true)
-            + self.jobs.compactMap(Self.unlikeMachines)
+            + self.jobs.compactMap(Self.unlikeMachines) + self.jobs.compactMap(Self.unsavedWork)
             + ["  Serverless: not possible, no platform runs jobs for more than an hour"]
+    }
+
+    private static func unsavedWork(_ advice: TrainingAdvice) -> String? {
+        advice.highestSpotDollarsPerMonth.map { _ in
+            "  \(advice.job.name): without frequent checkpoints, spot saves little if the market reclaims machines; "
+                + "the lower price and the loss assume a calm market"
+        }
     }
 
     /// A note if the on-demand and the spot price are for different machine types.
@@ -58,6 +67,8 @@ struct TrainingReport {
                     .init("name", .string(advice.job.name)), .init("gpus", .integer(advice.job.gpuCount)),
                     .init("hoursPerWeek", .number(advice.job.hoursPerWeek)),
                     .init("onDemand", Self.value(advice.onDemand)), .init("spot", Self.value(advice.spot)),
+                    .init(
+                        "scarceSpotDollarsPerMonth", advice.highestSpotDollarsPerMonth.map(ReportValue.number) ?? .null),
                     .init("recommended", .optional(advice.best?.offering.capacityType.rawValue)),
                 ])
             })

@@ -123,7 +123,9 @@ public struct ServingAdvisor: Sendable {
         let assumed = self.workload[value]
         // With several models, how many of them share a GPU depends on the load, so nodes have to be packed again.
         let isPackedAlike = ![.cpu, .memory, .gpus, .gpuMemory, .models].contains(value) && self.workload[.models] == 1
-        let changes = [assumed / 2, assumed * 2].compactMap { changed -> Assumption.Change? in
+        // Half of one replica would be rounded up to one.
+        let changes = [value == .minReplicas ? 0 : assumed / 2, assumed * 2].compactMap {
+            changed -> Assumption.Change? in
             var workload = self.workload
             workload[value] = min(max(changed, value.range.lowerBound), value.range.upperBound)
             guard workload[value] != assumed else { return nil }

@@ -22,6 +22,17 @@ public struct TrainingAdvice: Hashable, Sendable {
         return spot.dollarsPerMonth < onDemand.dollarsPerMonth ? spot : onDemand
     }
 
+    /// What spot may cost in a market that reclaims machines; nil if the job loses little to an interruption.
+    ///
+    /// `spot` assumes the catalogue's rate of interruptions. On recorded markets, a job that saves nothing for many
+    /// hours costs about as much as on demand.
+    package var highestSpotDollarsPerMonth: Double? {
+        guard min(self.job.checkpointHours ?? .infinity, self.job.hoursPerWeek) > 1, let spot, let onDemand,
+            spot.dollarsPerMonth < onDemand.dollarsPerMonth
+        else { return nil }
+        return onDemand.dollarsPerMonth
+    }
+
     private static let weeksPerMonth = 52.0 / 12
 
     public init(_ job: WeeklyTraining, pools: [NodePool]) {
