@@ -22,6 +22,7 @@ private struct SetUp: Sendable {
     var renewsLease = true
     var hasGatedPod = false
     var hasAutoscaler = false
+    var hasGPUNodes = true
     var hasWebhook = true
     var webhookService = "berth"
     var hasPolicy = false
@@ -117,12 +118,15 @@ private struct SetUp: Sendable {
         }
         if self.hasAutoscaler {
             try await self.create("v1/ConfigMap", "cluster-autoscaler-status", in: "kube-system")
+        }
+        if self.hasAutoscaler, self.hasGatedPod {
             let condition: JSONTree = ["type": "berth.dev/Placed", "status": "False", "reason": "InsufficientGPUs"]
             try await self.admin.patch(
                 ResourcePath.pod("ml", "train").subresource("status"), .strategic,
                 ["status": ["conditions": [condition]]])
         }
-        for (name, node) in [("n1", (offers: "nvidia.com/gpu: 8", labels: "rack: r1")), ("n2", self.secondNode)] {
+        for (name, node) in [("n1", (offers: "nvidia.com/gpu: 8", labels: "rack: r1")), ("n2", self.secondNode)]
+        where self.hasGPUNodes {
             let labels =
                 "labels: {nvidia.com/gpu.present: 'true', \(node.labels)}, annotations: {\(self.nodeAnnotations)}"
             try await self.create(SmallPlan.machine(node.offers, name: name, metadata: labels))
@@ -241,6 +245,7 @@ struct CheckRunTests {
         Case("no device plugin", "devices DevicesNotOffered", "nvidia.com/gpu of node n2") {
             $0.secondNode.offers = ""
         },
+        Case("no GPU node", "devices NoDevices", "add GPU nodes") { $0.hasGPUNodes = false },
         Case("HAMi without its scheduler", "devices HAMiNotPlanned", "add hami-scheduler to schedulerNames") {
             $0.nodeAnnotations = "hami.io/node-nvidia-register: 'A,8,16000,100,T4,0,true:'"
         },
@@ -274,6 +279,9 @@ struct CheckRunTests {
 
     private static let working: [Case] = [
         Case("all is right", nil, "a new GPU pod in the namespace default gets berth.dev/placement") { _ in },
+        Case("GPU nodes that are scaled to zero", nil, "no GPU node yet") {
+            ($0.hasGPUNodes, $0.hasAutoscaler) = (false, true)
+        },
         Case("the fewest rights", nil, "b-1") { $0.ownRules = Self.leastRules },
         Case("gates only in templates", nil, "not added automatically") {
             ($0.hasWebhook, $0.gatedNamespace) = (false, nil)

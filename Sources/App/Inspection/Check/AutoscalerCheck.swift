@@ -73,3 +73,13 @@ struct AutoscalerCheck {
         } ?? false
     }
 }
+
+extension OtherAutoscaler {
+    var mayAddGPUs: Bool {
+        var pod: PodState = PodState(
+            key: PodKey(namespace: "", name: "check"),
+            deviceRequests: [DeviceRequest(resource: .nvidiaGPU, kind: .whole, count: 1)])
+        pod.constraints.tolerations = [Toleration(key: nil)]
+        return self.mayServe(pod)
+    }
+}

@@ -57,6 +57,8 @@ package struct CheckRun {
         let served = try await PlanningResources(servedBy: client)
         let nodes = try await NodeChecks(installation.configuration, served, client)
         let pools = await PoolCheck(installation.configuration, nodes, client)
+        var canGrow: Bool = !pools.settings.isEmpty
+        if !canGrow, !nodes.hasDevices { canGrow = (try? await OtherAutoscaler.find(with: client))?.mayAddGPUs == true }
         let rights = RightsCheck(installation: installation, pools: pools.settings, served: served)
         let gate = GateCheck(installation: installation, trialNamespace: self.trialNamespace, served: served)
         let prometheus = PrometheusCheck(
@@ -75,7 +77,7 @@ package struct CheckRun {
                 try await installation.leaderOutcome(client, waitForRenewal: self.waitForRenewal)
             },
             await result("gate") { () throws(KubernetesError) in try await gate.outcome(client) },
-            CheckResult(name: "devices", outcome: nodes.deviceOutcome(hasPools: !pools.settings.isEmpty)),
+            CheckResult(name: "devices", outcome: nodes.deviceOutcome(canGrow: canGrow)),
             CheckResult(name: "topology", outcome: nodes.topologyOutcome),
             CheckResult(name: "pools", outcome: pools.outcome),
             CheckResult(name: "prometheus", outcome: await prometheus.outcome(atSeconds: self.atSeconds)),

@@ -32,8 +32,10 @@ struct NodeChecks {
         (nodes.count == 1 ? "node " : "nodes ") + AmountText.list(nodes.map(\.name.rawValue))
     }
 
-    /// - Parameter hasPools: Whether nodes can be bought. The cluster may then have none with devices.
-    func deviceOutcome(hasPools: Bool) -> CheckResult.Outcome {
+    var hasDevices: Bool { self.snapshot.nodes.contains(where: \.hasAccelerators) }
+
+    /// - Parameter canGrow: Whether Berth or another autoscaler can add GPU nodes. The cluster may then have none.
+    func deviceOutcome(canGrow: Bool) -> CheckResult.Outcome {
         let silent = self.snapshot.nodes.filter { $0.unreportedDevices != nil && !$0.isDown }
         let remedy = "install the driver, and a device plugin or DRA driver whose pods tolerate the nodes' taints"
         if let resource = silent.first?.unreportedDevices {
@@ -41,8 +43,11 @@ struct NodeChecks {
                 "DevicesNotOffered", "no device plugin offers the \(resource) of \(Self.names(silent))",
                 remedy: "\(remedy); a new node may need a few minutes")
         }
-        guard hasPools || !self.deviceNodes.isEmpty else {
-            return .init("NoDevices", "no node offers GPUs, and there are no pools", remedy: remedy)
+        guard self.hasDevices else {
+            if canGrow { return .passed("no GPU node yet") }
+            return .init(
+                "NoDevices", "the cluster has no GPU node, and no pool or autoscaler that could add one",
+                remedy: "add GPU nodes, or pools in berth.yaml; a node's GPUs count once a device plugin offers them")
         }
         let shared = Set(self.objects.filter(SharingAgent.isHAMi).map(\.key.name))
         // HAMi's scheduler can have any name, so any added one may be it.
