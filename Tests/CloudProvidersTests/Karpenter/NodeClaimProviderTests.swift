@@ -1,8 +1,10 @@
 import CloudProviders
 import ClusterImport
+import HTTPTransport
 import KubernetesAPI
 import KubernetesClient
 import SchedulingModel
+import Synchronization
 import Testing
 
 @Suite("NodeClaims")
@@ -79,6 +81,48 @@ struct NodeClaimProviderTests {
                 "taints": [["key": "gpu", "effect": "NoSchedule", "value": "yes"]],
                 "startupTaints": [["key": "node.cilium.io/agent-not-ready", "effect": "NoExecute"]],
             ])
+    }
+
+    /// Records the requests, and answers a creation only when another one has been sent, or after some seconds.
+    private final class Watcher: HTTPTransport {
+        let below: any HTTPTransport
+        let state = Mutex<(requests: [String], hasWaitedInVain: Bool)>(([], false))
+
+        init(_ below: any HTTPTransport) { self.below = below }
+
+        func send(_ request: HTTPRequest) async throws(HTTPTransportError) -> HTTPResponse {
+            self.state.withLock { $0.requests.append(request.method) }
+            var waitCount: Int = 0
+            while request.method == "POST", self.state.withLock({ $0.requests.count { $0 == "POST" } < 2 }) {
+                waitCount += 1
+                guard waitCount < 1000, (try? await Task.sleep(for: .milliseconds(10))) != nil else {
+                    self.state.withLock { $0.hasWaitedInVain = true }
+                    break
+                }
+            }
+            return try await self.below.send(request)
+        }
+    }
+
+    @Test("claims are created side by side, and deleting one machine takes one call")
+    func calls() async throws {
+        let (world, pool) = (try await self.world(), self.pool())
+        guard case .nodeClaims(let setting)? = pool.provider else { return }
+        var found: Watcher?
+        let client: KubernetesClient = world.client.sending { below in
+            let watcher = Watcher(below)
+            found = watcher
+            return watcher
+        }
+        let (watcher, provider) = (try #require(found), NodeClaimProvider(setting, pool: pool, client: client) { 0 })
+        await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request(20)) }
+        #expect(watcher.state.withLock { !$0.hasWaitedInVain })
+        try await self.launch((0..<20).map { "t-\($0)" }, in: world)
+        let machines: [MachineID] = try await provider.grow(self.request(20)).map(\.id)
+        watcher.state.withLock { $0.requests = [] }
+        try await provider.delete([machines[3]], of: "gpus")
+        #expect(watcher.state.withLock { $0.requests } == ["DELETE"])
+        #expect(try await provider.machines(of: "gpus").map(\.id) == machines.filter { $0 != machines[3] })
     }
 
     @Test("a claim has the NodePool's requirements, and requests EFA if the pods do")
@@ -234,7 +278,7 @@ struct NodeClaimProviderTests {
         world.lossy.loseReply(to: "POST", "nodeclaims")
         var provider = await world.provider(of: self.pool())
         await #expect(throws: NodePoolError(.transient)) { try await provider.grow(self.request(3)) }
-        #expect(try await world.names(RecordedWorld.claims) == ["t-0"])
+        #expect(try await world.names(RecordedWorld.claims) == ["t-0", "t-1", "t-2"])
         provider = await world.provider(of: self.pool())
         await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request(3)) }
         try await self.launch(["t-0", "t-1", "t-2"], in: world)

@@ -25,7 +25,7 @@ struct KarpenterObjects: Sendable {
     }
 
     /// Deletes a NodeClaim, unless it is gone or was replaced by another claim with the same name.
-    func delete(_ claim: MachineClaim) async throws(NodePoolError) {
+    func delete(_ claim: MachineClaim.Reference) async throws(NodePoolError) {
         var path = Self.claims
         path.name = claim.name
         do throws(KubernetesError) {

@@ -5,6 +5,11 @@ import SchedulingModel
 
 /// A NodeClaim as read from the API server: a request for one machine.
 struct MachineClaim {
+    struct Reference: Sendable {
+        let name: String
+        let uid: String
+    }
+
     let name: String
     let uid: String
     let clientToken: String?
@@ -27,6 +32,8 @@ struct MachineClaim {
 
     /// The ID that the machine's node will have; the claim's own name until there is a machine.
     var id: MachineID { self.providerID.flatMap(MachineID.init(providerID:)) ?? MachineID(self.name) }
+
+    var reference: Reference { Reference(name: self.name, uid: self.uid) }
 
     var ordered: NodeClaimOrder.Claim {
         var claim = NodeClaimOrder.Claim(

@@ -16,10 +16,14 @@ public struct NodeClaimProvider: NodePoolProvider {
     /// How long a claim may have no machine.
     public static let launchPatienceSeconds = NodeClaimOrder.patienceSeconds
 
+    /// How many claims of a launch are created side by side.
+    private static let parallelCreations: Int = 16
+
     private let objects: KarpenterObjects
     private let setting: ProviderSetting.NodeClaims
     private let pool: PoolSettings
     private let memory = LaunchMemory()
+    private let known = KnownClaims()
     private let now: @Sendable () -> Int64
 
     /// - Parameter now: Seconds since 1970.
@@ -48,6 +52,7 @@ public struct NodeClaimProvider: NodePoolProvider {
             })
         else { throw NodePoolError(.invalid, "token \(request.clientToken) belongs to another launch") }
         await self.memory.note(claims.map(\.name), of: request.clientToken)
+        await self.known.note(Self.machines(among: claims), of: request.pool, isComplete: false)
         let chosen: OfferingKey? = claims.first { $0.providerID != nil && !$0.isTerminating }?.offering
         if request.range != nil {
             if let chosen, request.count > 1 {
@@ -65,7 +70,7 @@ public struct NodeClaimProvider: NodePoolProvider {
             try await self.end(
                 request, because: self.refusal(of: request, claims.first { failed.contains($0.name) }, gone))
         case .complete(let launched, let failed):
-            for claim in claims where failed.contains(claim.name) { try await self.objects.delete(claim) }
+            for claim in claims where failed.contains(claim.name) { try await self.objects.delete(claim.reference) }
             // If the limits cannot be read, the machines stay.
             if let refusal = try? await self.reasonToGiveWay(for: claims) {
                 try await self.end(request, because: NodePoolError(.quota, refusal))
@@ -73,16 +78,22 @@ public struct NodeClaimProvider: NodePoolProvider {
             return claims.filter { launched.contains($0.name) }.map { self.machine($0, chosen ?? request.offering) }
                 .sorted { $0.id < $1.id }
         case .wait(let launchedCount, let failed, let missing):
-            for claim in claims where failed.contains(claim.name) { try await self.objects.delete(claim) }
+            for claim in claims where failed.contains(claim.name) { try await self.objects.delete(claim.reference) }
             try await self.create(missing, request)
             throw NodePoolError(.inProgress, "\(launchedCount) of \(request.count) NodeClaims have a machine")
         }
     }
 
     public func delete(_ machines: [MachineID], of pool: String) async throws(NodePoolError) {
-        let machines = Set(machines)
-        let claims = try await self.objects.claims(LaunchLabels.pool, pool).filter { !$0.isTerminating }
-        for claim in claims where machines.contains(claim.id) { try await self.objects.delete(claim) }
+        var machines = Set(machines)
+        for machine in machines.sorted() {
+            guard let claim = await self.known.take(machine, of: pool) else { continue }
+            try await self.objects.delete(claim)
+            machines.remove(machine)
+        }
+        guard !machines.isEmpty else { return }
+        let claims = try await self.claims(of: pool)
+        for claim in claims where machines.contains(claim.id) { try await self.objects.delete(claim.reference) }
         // Until a claim has a machine, its ID is its own name. A caller that still uses that name does not know the
         // machine's node or the pods on it, so the claim is not deleted.
         let launched = claims.filter { !machines.contains($0.id) && machines.contains(MachineID($0.name)) }
@@ -95,8 +106,20 @@ public struct NodeClaimProvider: NodePoolProvider {
     }
 
     public func machines(of pool: String) async throws(NodePoolError) -> [LaunchedMachine] {
-        try await self.objects.claims(LaunchLabels.pool, pool).filter { !$0.isTerminating }
-            .compactMap { claim in claim.offering.map { self.machine(claim, $0) } }.sorted { $0.id < $1.id }
+        try await self.claims(of: pool).compactMap { claim in claim.offering.map { self.machine(claim, $0) } }
+            .sorted { $0.id < $1.id }
+    }
+
+    /// Those that are not being deleted.
+    private func claims(of pool: String) async throws(NodePoolError) -> [MachineClaim] {
+        let claims: [MachineClaim] = try await self.objects.claims(LaunchLabels.pool, pool)
+        await self.known.note(Self.machines(among: claims), of: pool, isComplete: true)
+        return claims.filter { !$0.isTerminating }
+    }
+
+    private static func machines(among claims: [MachineClaim]) -> [(machine: MachineID, claim: MachineClaim.Reference)]
+    {
+        claims.filter { $0.providerID != nil }.map { ($0.id, $0.reference) }
     }
 
     // MARK: Launching
@@ -109,13 +132,32 @@ public struct NodeClaimProvider: NodePoolProvider {
         var request: LaunchRequest = request
         let nodePool: ManifestObject? = try await self.nodePool(
             allowing: request.range == nil ? names.count : request.count, of: &request)
-        for name in names {
-            let claim = self.setting.object(name, request, of: self.pool, source: nodePool?.value)
-            do throws(NodePoolError) { try await self.objects.create(claim) } catch {
-                guard !error.isRetryable else { throw error }
-                try await self.end(request, because: error)
+        let claims: [JSONTree] = names.map { self.setting.object($0, request, of: self.pool, source: nodePool?.value) }
+        let errors: [NodePoolError] = await self.create(Array(zip(names, claims)), of: request.clientToken)
+        // A claim whose answer was lost may still appear, so the launch cannot end yet.
+        if let error = errors.first(where: \.isRetryable) { throw error }
+        if let error = errors.first { try await self.end(request, because: error) }
+        // The time in Berth's queue does not count against Karpenter.
+        await self.memory.restartWait(of: request.clientToken, now: self.now())
+    }
+
+    /// Begins no further call after one has failed.
+    private func create(_ claims: [(name: String, object: JSONTree)], of token: String) async -> [NodePoolError] {
+        await withTaskGroup(of: NodePoolError?.self) { group in
+            var errors: [NodePoolError] = []
+            for (index, claim) in claims.enumerated() {
+                if index >= Self.parallelCreations, case let error?? = await group.next() {
+                    errors.append(error)
+                    break
+                }
+                group.addTask {
+                    do throws(NodePoolError) { try await self.objects.create(claim.object) } catch { return error }
+                    await self.memory.note([claim.name], of: token)
+                    return nil
+                }
             }
-            await self.memory.note([name], of: request.clientToken)
+            for await case let error? in group { errors.append(error) }
+            return errors
         }
     }
 
@@ -165,7 +207,7 @@ public struct NodeClaimProvider: NodePoolProvider {
             claims = try await self.objects.claims(LaunchLabels.launch, request.clientToken).filter {
                 !$0.isTerminating
             }
-            for claim in claims where claim.providerID == nil { try await self.objects.delete(claim) }
+            for claim in claims where claim.providerID == nil { try await self.objects.delete(claim.reference) }
         } catch {
             // The error must be retryable. Any other error promises that no further machine appears.
             throw error.isRetryable ? error : NodePoolError(.transient, error.detail)
