@@ -47,6 +47,18 @@ struct PlaceholderTests {
         #expect(world.actions.map(world.loop.placeholders(before:)) == Array(repeating: work, count: 4))
     }
 
+    @Test("a launcher that waits for the gang has one too")
+    func launcher() {
+        var world = Self.world()
+        var launcher = ObservedPod(
+            state: PodState(key: PodKey(namespace: "ml", name: "mpirun")), uid: "mpirun", version: 1, mechanism: .gate)
+        launcher.launcher = Launcher(of: PodGroupKey(namespace: "ml", name: "g"), isFailing: false)
+        world.apply(.podChanged(launcher))
+        world.pass(5000)
+        #expect(world.wanted.map(\.pod.key.name) == ["g-0", "g-1", "g-2", "g-3", "mpirun"])
+        #expect(Set(world.wanted.map(\.work)).count == 1)
+    }
+
     @Test("too few nodes are given up, and the pauses grow")
     func partial() {
         var world = Self.world()

@@ -26,6 +26,12 @@ extension ClusterView {
             \.pod.state.key) + self.earlyLaunchers.filter { $0.value > self.now }.keys
     }
 
+    /// By gang: the launchers that wait for it, and are not its members.
+    var waitingLaunchersByGang: [PodGroupKey: [ObservedPod]] {
+        let waiting = self.launchersWithoutWorkers.filter { self.place(of: $0.pod) == nil && $0.pod.state.group == nil }
+        return Dictionary(grouping: waiting, by: \.gang).mapValues { $0.map(\.pod) }
+    }
+
     /// Until when the launchers wait whose workers do not exist yet, because their controller may be creating them.
     var earlyLaunchers: [PodKey: Instant] {
         self.cluster.launchers.reduce(into: [:]) { ends, key in

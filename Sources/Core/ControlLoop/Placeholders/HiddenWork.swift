@@ -29,6 +29,7 @@ struct HiddenWork {
     private let view: ClusterView
     private lazy var guarantees: GuaranteeRoom = GuaranteeRoom(self.view)
     private lazy var unheld: UnheldCapacity = UnheldCapacity(self.view.trial(after: self.plan, of: self.snapshot))
+    private lazy var launchers: [PodGroupKey: [ObservedPod]] = self.view.waitingLaunchersByGang
     private var freeNodesByDemand: [PodDemand: [NodeName]] = [:]
 
     /// The most nodes that a placeholder excludes, so that it stays small.
@@ -131,7 +132,15 @@ struct HiddenWork {
                 zones[group] = member.node.flatMap { self.view.nodes[$0]?.zone }
             }
         }
-        return load.pods.filter { !settled.contains($0.key) }.compactMap { self.view.pods[$0.key] }.map { observed in
+        let members: [ObservedPod] = load.pods.filter { !settled.contains($0.key) }.compactMap {
+            self.view.pods[$0.key]
+        }
+        // Otherwise a launcher's node would be ordered only when the workers already hold their GPUs. One with devices
+        // has not been counted against its guarantee.
+        let launchers: [ObservedPod] = (load.gang.flatMap { self.launchers[$0] } ?? []).filter {
+            !$0.state.usesDevices && self.autoscaler.mayServe($0.state)
+        }
+        return (members + launchers).map { observed in
             let pod: PodState = observed.state
             let group: PodGroupKey? = self.zoneGroup(of: pod) ?? (pod.needsEFA ? efaGroup : nil)
             var placeholder: Placeholder = Placeholder(
