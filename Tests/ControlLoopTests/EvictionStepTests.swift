@@ -87,6 +87,51 @@ struct EvictionStepTests {
         #expect(world.answerEvictions().isEmpty)
     }
 
+    enum Change: CaseIterable { case none, preemptorDeleted, blind, leaseLost, leaseRegained }
+
+    @Test(
+        "an eviction that has waited in the queue is sent only if it would be decided now", arguments: Change.allCases)
+    func queued(change: Change) {
+        var world = Self.preemption()
+        world.answerEvictions()
+        let evictions: [Action] = world.actions.filter { if case .evict = $0.kind { true } else { false } }
+        switch change {
+        case .none: break
+        case .preemptorDeleted: world.apply(.podRemoved(PodKey(namespace: "ml", name: "urgent"), uid: "urgent"))
+        case .blind: world.loop.noteWatches(areFailing: true)
+        case .leaseLost: world.apply(.leadershipLost)
+        case .leaseRegained: world.apply([.leadershipLost, .leadershipGained])
+        }
+        world.pass(5000)
+        #expect(
+            evictions.map { world.loop.mayStillSend($0, atMillis: world.now) } == [change == .none, change == .none])
+    }
+
+    @Test("the queued eviction of a gang's last member is sent although the preemptor has gone")
+    func queuedRest() throws {
+        var world = Self.preemption()
+        world.answerEvictions()
+        let evictions: [Action] = world.actions.filter { if case .evict = $0.kind { true } else { false } }
+        try #require(evictions.count == 2)
+        world.apply(.finished(evictions[0].id, .succeeded))
+        world.apply(.podRemoved(PodKey(namespace: "ml", name: "urgent"), uid: "urgent"))
+        world.pass(5000)
+        #expect(world.loop.mayStillSend(evictions[1], atMillis: world.now))
+    }
+
+    @Test("a deletion that has waited in the queue is not sent if a pod has come")
+    func queuedDeletion() throws {
+        var world = CapacityWorld.bought(1, pods: [], taints: [.scaleDown])
+        for _ in 0..<3 {
+            world.pass(world.loop.configuration.settleMillis)
+            world.write()
+        }
+        let deletion: PoolAction = try #require(world.asked.first { !$0.deletions.isEmpty })
+        #expect(world.loop.mayStillSend(deletion))
+        world.apply(.podChanged(Moves.pod("late", on: "m1")))
+        #expect(!world.loop.mayStillSend(deletion))
+    }
+
     @Test("a blind leader evicts nothing until it sees again", arguments: [false, true])
     func blind(fromTheStart: Bool) {
         var world = Self.preemption(isBlind: fromTheStart)

@@ -41,8 +41,7 @@ struct DeletionCheckTests {
         let fence = LeadershipFence()
         fence.keepOpen(until: .now + .seconds(3600))
         let performer = PoolActionPerformer(
-            client: cluster.client, fence: fence, provider: cloud, namespace: "default", timestamp: { "" },
-            instance: "one",
+            client: cluster.client, fence: fence, provider: cloud, namespace: "default",
             journal: Journal { line in cluster.lines.withLock { $0.append(line) } })
         #expect(await (performer.perform(action).result == .succeeded) == isDeleted)
         #expect(try await cloud.machines(of: "gpus").isEmpty == isDeleted)

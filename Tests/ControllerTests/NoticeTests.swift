@@ -1,5 +1,6 @@
 import CloudProviders
 import ControlLoop
+import FakeKubernetesAPI
 import Foundation
 import KubernetesAPI
 import KubernetesClient
@@ -130,15 +131,19 @@ struct NoticeTests {
     @Test("a pod that ends before its annotation could be written gets an event")
     func gone() async throws {
         let cluster = Cluster()
-        let performer = PoolActionPerformer(
-            client: cluster.client, fence: LeadershipFence(), provider: nil, namespace: "default",
-            timestamp: { Timestamp.now() }, instance: "test")
-        let target = PodTarget(key: PodKey(namespace: "default", name: "gone"), uid: "u", version: 1)
-        let mark = CheckpointMark(node: NodeName("n1"), byMillis: nil)
-        let result = await performer.perform(PoolAction(id: ActionID(rawValue: 1), kind: .mark(target, mark))).result
-        #expect(result == .notFound)
-        let events = try await cluster.client.list(ClusterEvent.path("default")).objects
-        #expect(events.map { $0.value["reason"]?.string } == ["NodeInterrupted"])
+        try await cluster.addNode("n1")
+        try await cluster.addPod("p") { $0[path: ["spec", "nodeName"]] = "n1" }
+        cluster.transport.add(.answer(404), to: "PATCH", "/pods/p?")
+        try await cluster.client.patch(
+            .node("n1"), .merge,
+            ["spec": ["taints": [["key": "aws-node-termination-handler/spot-itn", "effect": "NoSchedule"]]]])
+        try await cluster.withController(cluster.controller()) {
+            try await eventually("the event is written") {
+                try await cluster.client.list(ClusterEvent.path("default")).objects
+                    .contains { $0.value["reason"]?.string == "NodeInterrupted" }
+            }
+            #expect(cluster.transport.pendingFaults == 0)
+        }
     }
 
     @Test(
@@ -152,7 +157,7 @@ struct NoticeTests {
             ], in: .nodes)
         let performer = PoolActionPerformer(
             client: cluster.client, fence: LeadershipFence(), provider: nil, namespace: "default",
-            timestamp: { Timestamp.now() }, instance: "test", autoscaledPools: ["gpus"])
+            autoscaledPools: ["gpus"])
         let kind = PoolAction.Kind.taint(NodeName("old"), .scaleDown, isPresent: false)
         #expect(await performer.perform(PoolAction(id: ActionID(rawValue: 1), kind: kind)).result == .succeeded)
         let node = JSONTree(try await cluster.client.get(.node("old")).root)

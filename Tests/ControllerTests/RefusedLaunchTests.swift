@@ -21,8 +21,8 @@ struct RefusedLaunchTests {
         let fence = LeadershipFence()
         fence.keepOpen(until: .now + .seconds(3600))
         let performer = PoolActionPerformer(
-            client: Cluster().client, fence: fence, provider: OverLimit(), namespace: "default", timestamp: { "" },
-            instance: "one", journal: Journal { _ in })
+            client: Cluster().client, fence: fence, provider: OverLimit(), namespace: "default",
+            journal: Journal { _ in })
         var claim = LaunchClaim(
             token: "t", pool: "gpus", offering: BuyingWorld.offering("a"), count: count, sinceMillis: 1)
         claim.minCount = count

@@ -20,6 +20,7 @@ struct ActionPerformer: Sendable {
     let instance: String
     /// For an eviction that a fault causes, the node's report.
     var fault: String?
+    var writes: UnwatchedWrites = UnwatchedWrites()
 
     /// - Parameters:
     ///   - known: The pod as last imported.
@@ -63,26 +64,24 @@ struct ActionPerformer: Sendable {
     private func release(_ target: PodTarget, _ assignment: Assignment) async throws(KubernetesError) -> ActionResult {
         guard let pod = self.watched(target) else { return .conflict }
         let gate = self.configuration.placementGate
-        let provisioned = await self.provisionedNode(assignment.node)
         let node = self.cache.object(.nodes, ManifestObject.Key(namespace: "", name: assignment.node.rawValue))
+        let provisioned = node.flatMap { ProvisionedNode($0, self.configuration) }
         return try await self.patch(target, pod) {
             ReleasePatch($0, gate: gate, assignment: assignment, node: node, provisioned: provisioned)
         } ? .succeeded : .conflict
     }
 
-    /// Nil for a node that was not bought through a ProvisioningRequest. A new node is marked with the name of its
-    /// request only at the provider's next poll, so this call waits up to five seconds for that name.
-    private func provisionedNode(_ name: NodeName) async -> ProvisionedNode? {
+    /// Call it before a release. A new node that was bought through a ProvisioningRequest is marked with the name of its
+    /// request only at the provider's next poll, so this waits up to five seconds for that name.
+    func awaitRequestName(of name: NodeName, isolation: isolated (any Actor)? = #isolation) async {
         let end = ContinuousClock.now + .seconds(5)
         while true {
             guard let node = self.cache.object(.nodes, ManifestObject.Key(namespace: "", name: name.rawValue)),
                 let provisioned = ProvisionedNode(node, self.configuration)
-            else { return nil }
+            else { return }
             let created = node.value["metadata"]?["creationTimestamp"]?.string.flatMap(RFC3339.seconds) ?? 0
             let isNew = RFC3339.seconds(self.timestamp()).map { $0 < created + 10 } ?? false
-            guard provisioned.request == nil, isNew, ContinuousClock.now < end, !Task.isCancelled else {
-                return provisioned
-            }
+            guard provisioned.request == nil, isNew, ContinuousClock.now < end, !Task.isCancelled else { return }
             try? await Task.sleep(for: .milliseconds(100))
         }
     }
@@ -191,7 +190,8 @@ struct ActionPerformer: Sendable {
         if let node, known == node.rawValue {
             patch[path: ["metadata", "annotations", Self.nominationAnnotation]] = .string(self.timestamp())
         }
-        try await self.client.patch(self.path(target).subresource("status"), .strategic, patch)
+        let written = try await self.client.patch(self.path(target).subresource("status"), .strategic, patch)
+        self.writes.note(written, of: .pod(target.key))
         return .succeeded
     }
 

@@ -53,17 +53,23 @@ extension Controller {
     }
 
     func perform(_ writes: [StatusWrite]) {
-        for write in writes where !self.isStopping {
-            Task {
-                if let requests = self.requestPath { await self.perform(write, in: requests) }
-                self.loop.finish(write, atMillis: self.nowMillis)
-                self.sleepUntilDeadline()
-            }
-        }
+        for write in writes { self.startCall { await $0.perform(write) } }
     }
 
-    private func perform(_ write: StatusWrite, in requests: ResourcePath) async {
-        let key = ManifestObject.Key(namespace: write.key.namespace, name: write.key.name)
+    private func perform(_ write: StatusWrite) async {
+        let finish: (isolated Controller) -> Void = { controller in
+            controller.loop.finish(write, atMillis: controller.nowMillis)
+            controller.sleepUntilDeadline()
+        }
+        guard let requests = self.requestPath else { return finish(self) }
+        let subject = UnwatchedWrites.Subject(
+            collection: requests, key: ManifestObject.Key(namespace: write.key.namespace, name: write.key.name))
+        await self.inTurn(.placement) { await self.perform(write, on: subject) }
+        self.whenWatched(subject, finish)
+    }
+
+    private func perform(_ write: StatusWrite, on subject: UnwatchedWrites.Subject) async {
+        let (requests, key) = (subject.collection, subject.key)
         guard let object = self.cache.object(requests, key), object.uid == write.uid,
             ProvisioningClass.status(of: object) == write.replaced
         else { return }
@@ -72,7 +78,8 @@ extension Controller {
         let patch = ProvisioningClass.patch(write.status, of: object, at: Timestamp.wholeSeconds(Timestamp.now()))
         let request = ("request", "\(write.key)")
         do throws(KubernetesError) {
-            try await self.client.fenced(by: self.election.fence).patch(path, .merge, patch)
+            let written = try await self.client.fenced(by: self.election.fence).patch(path, .merge, patch)
+            self.writes.note(written, of: subject)
         } catch {
             self.metrics.add(.actions, ["provision", ActionPerformer.result(of: error).title])
             if ![404, 409].contains(error.status?.code) {

@@ -37,7 +37,9 @@ public actor Controller {
     let analysisThread = Background("analysis")
     let statusThread = Background("status")
     private let placementSignal = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
-    private var queue: ArraySlice<Action> = []
+    nonisolated let queue: CallQueue
+    var calls: CallsInProgress = CallsInProgress()
+    let writes: UnwatchedWrites = UnwatchedWrites()
     /// The running watches.
     var watchTasks: [ResourcePath: Task<Void, Never>] = [:]
     var failingWatches: FailingWatches = FailingWatches()
@@ -45,12 +47,6 @@ public actor Controller {
     var discoveryPause: Task<Void, Never>?
     /// Collections for which the API server returned 404, for example because their API version was removed.
     var unserved: Set<ResourcePath> = []
-    /// The results of finished actions that have not been passed to the loop yet.
-    private var answers: [Event] = []
-    private var running: [ActionID: Task<Void, Never>] = [:]
-    /// Checkpoint annotations that still have to be written to pods.
-    var marksInQueue: ArraySlice<PoolAction> = []
-    var runningPoolActions: [ActionID: Task<Void, Never>] = [:]
     private var takeover: Task<Void, Never>?
     var paths: [ResourcePath] = []
     var reporting = StatusReporting()
@@ -89,6 +85,7 @@ public actor Controller {
         self.configuration = configuration
         self.options = options
         self.metrics = metrics
+        self.queue = CallQueue(limit: options.parallelActions)
         self.journal = journal
         self.onPlan = onPlan
         self.observer = ClusterObserver(
@@ -205,7 +202,8 @@ public actor Controller {
         var configuration = self.loop.configuration
         configuration.tokenPrefix = CapacityOptions.newTokenPrefix()
         self.loop = ControlLoop(configuration: configuration)
-        (self.queue, self.marksInQueue, self.cleanupsInQueue, self.answers) = ([], [], [], [])
+        (self.calls, self.cleanupsInQueue) = (CallsInProgress(), [])
+        self.writes.forgetAll()
         (self.accepted, self.unpublishedDecisions, self.importDue, self.leaseProblem) = (nil, [], nil, nil)
         (self.reporting, self.health, self.queuedWork) = (StatusReporting(), HealthReporting(), QueuedWork())
         (self.otherAutoscaler, self.placeholders, self.isStopping) = (nil, PlaceholderPods(), false)
@@ -222,7 +220,7 @@ public actor Controller {
         self.importDue?.task.cancel()
         self.takeover?.cancel()
         let running: [Task<Void, Never>] =
-            Array(self.running.values) + Array(self.runningPoolActions.values) + Array(self.records.tasks.values)
+            Array(self.calls.tasks.values) + Array(self.records.tasks.values)
             + [self.reporting.round, self.cleaning, self.health.round, self.placeholders.round].compactMap(\.self)
         let deadline = Task { [fence = self.election.fence] in
             await fence.waitUntilClosed()
@@ -268,9 +266,13 @@ public actor Controller {
         case .replaced: self.unserved.remove(path)
         case .upserted, .removed: break
         }
-        guard self.cache.take(change, of: path) else { return }
+        guard self.cache.take(change, of: path) else {
+            // The version that a call waits for may have the same content as the last one.
+            if self.calls.awaitsWatch { self.importSoon() }
+            return
+        }
         // While actions queue up, more cycles bind no pod sooner, and each looks at every pod that is being placed.
-        self.importSoon(self.queue.isEmpty ? ImportPace.Urgency(change, of: path) : .usual)
+        self.importSoon(self.queue.isCongested ? .usual : ImportPace.Urgency(change, of: path))
     }
 
     /// Corrects the cache. A difference is a bug in Berth or in the API server, so it is logged as an error.
@@ -302,7 +304,9 @@ public actor Controller {
 
     func importNow() {
         self.importDue = nil
-        guard !self.isStopping, self.cache.isSynced, var changes = self.cache.takeChanges() else { return }
+        guard !self.isStopping, self.cache.isSynced else { return }
+        defer { self.finishWatchedCalls() }
+        guard var changes = self.cache.takeChanges() else { return }
         self.takePlaceholders(from: &changes)
         self.metrics.set(.synced, to: self.failingWatches.paths.isEmpty ? 1 : 0)
         let watch = Stopwatch()
@@ -341,10 +345,9 @@ public actor Controller {
             self.takeover?.cancel()
             self.metrics.set(.leader, to: 0)
             self.journal.log(.warning, "no longer leading", [("why", why)])
-            self.queue = []
-            self.marksInQueue = []
             self.activity.stepDown()
             self.apply(.leadershipLost)
+            self.cancelCalls()
         case .unavailable(let error):
             if case .refused(let status) = error, status.code < 500, status.code != 429 {
                 self.leaseProblem = "\(self.options.leaseNamespace)/\(self.options.leaseName): \(error)"
@@ -452,13 +455,14 @@ public actor Controller {
         if self.loop.isLeader { self.reporting.events += output.lapsedHolds.map(ClusterEvent.init) }
         self.reporting.events += output.stalledMoves.map(ClusterEvent.init(stalledMoveOf:))
         self.countRepeatedWork(output.actions)
-        self.enqueue(output.actions + output.evictionTrials)
-        self.performQueued()
+        // A checkpoint notice is queued before the eviction that it announces.
+        self.perform(output.poolActions)
+        self.perform(output.actions + output.evictionTrials)
         self.reportStatus()
         self.perform(output.statusWrites)
-        self.perform(output.poolActions)
         self.perform(output.cleanups)
         self.perform(output.recordCalls)
+        self.showQueue()
         self.settleSpending()
         self.count(output.machineEvents)
         self.report(output.leftOverNodes)
@@ -475,91 +479,6 @@ public actor Controller {
         self.wake = Task {
             do { try await Task.sleep(for: .milliseconds(wait)) } catch { return }
             self.apply(.tick)
-        }
-    }
-
-    // MARK: Actions
-
-    /// Queues the actions, with releases and bindings at the front. Thousands of nominations may be queued, and a gang
-    /// that waits behind them may lose its nodes to other pods.
-    private func enqueue(_ actions: [Action]) {
-        let placing = actions.filter(\.kind.isPlacing)
-        self.queue.insert(contentsOf: placing, at: self.queue.startIndex)
-        self.queue += placing.isEmpty ? actions : actions.filter { !$0.kind.isPlacing }
-    }
-
-    private func performQueued() {
-        while self.running.count < self.options.parallelActions, !self.isStopping, let action = self.queue.popFirst() {
-            let known = self.loop.read { $0.pod(action.target.key)?.state }
-            let loss =
-                if case .evict = action.kind, !action.isDryRun { self.loop.jobLoss(of: action.target.key) } else {
-                    JobLosses.Loss?.none
-                }
-            var performer = ActionPerformer(
-                client: self.client.fenced(by: self.election.fence), cache: self.cache,
-                configuration: self.configuration, claims: self.deviceClaims,
-                timestamp: { Timestamp.now() }, instance: self.options.identity)
-            if case .evict(_, let reason) = action.kind { performer.fault = self.loop.fault(behind: reason) }
-            self.running[action.id] = Task { [performer] in
-                await self.withdrawPlaceholders(before: action)
-                await self.beginTurn(action.target.key)
-                let start = ContinuousClock.now
-                let result = await performer.perform(action, known: known, loss: loss)
-                self.endTurn(action.target.key)
-                self.finished(action, result, after: ContinuousClock.now - start)
-            }
-        }
-        self.metrics.set(.queue, to: Double(self.queue.count + self.marksInQueue.count))
-        self.metrics.set(.inFlight, to: Double(self.running.count + self.runningPoolActions.count))
-    }
-
-    private func finished(_ action: Action, _ result: ActionResult, after time: Duration) {
-        self.running[action.id] = nil
-        let title = action.isDryRun ? "evict-dry-run" : action.kind.title
-        self.metrics.add(.actions, [title, result.title])
-        self.metrics.observe(.actionTime, [title], time.inSeconds)
-        if case .rejected(let why) = result {
-            let pod = action.target.key
-            self.journal.log(.warning, "\(title) was rejected", [("pod", "\(pod)"), ("why", why)])
-            if case .evict = action.kind, !action.isDryRun { self.journal.auditRefusedEviction(of: action.target) }
-        }
-        if case .succeeded = result { self.noteSuccess(action) }
-        // The read updated the cache. Import it too, because the result omits some data, such as the devices reserved
-        // for the pod.
-        if case .found = result { self.importSoon() }
-        self.answers.append(.finished(action.id, result))
-        if self.running.isEmpty {
-            self.takeAnswers()
-        } else {
-            if self.answers.count == 1 { Task { self.takeAnswers() } }
-            self.performQueued()
-        }
-    }
-
-    /// Passes all waiting results to the loop at once, because each call to the loop checks all actions in progress.
-    private func takeAnswers() {
-        let answers = self.answers
-        guard !answers.isEmpty else { return }
-        self.answers = []
-        self.apply(answers)
-    }
-
-    private func noteSuccess(_ action: Action) {
-        switch action.kind {
-        case .release(let target, let assignment), .bind(let target, let assignment):
-            if let pod = self.loop.pod(target.key)?.state, pod.stopCost.kind == .ends, pod.usesDevices,
-                self.loop.read({ $0.isSpot(assignment.node) })
-            {
-                self.reporting.events.append(ClusterEvent(endingOnSpot: target, pod.stopCost, assignment.node))
-            }
-            if assignment.isAboveGuarantee { self.reporting.events.append(ClusterEvent(aboveGuarantee: target)) }
-            guard let created = self.loop.pod(action.target.key)?.state.creationSeconds, created > 0 else { return }
-            self.metrics.observe(.placementTime, [action.kind.title], Double(max(0, Timestamp.seconds - created)))
-        case .evict(let target, let reason):
-            guard !action.isDryRun else { return }
-            let fault = self.loop.fault(behind: reason)
-            self.activity.evicted(target.key, reason, fault: fault, atSeconds: Timestamp.seconds)
-        case .nominate, .read: break
         }
     }
 }

@@ -15,7 +15,7 @@ public struct ControllerOptions: Sendable {
     public var selfCheckInterval = Duration.seconds(1800)
     /// How often the controller looks for newly installed kinds.
     public var discoveryInterval = Duration.seconds(60)
-    /// The most actions in progress at a time.
+    /// The most calls to the API server in progress at a time, besides the lease and the watches. At least 3.
     public var parallelActions = 32
     /// Nil if no nodes are bought or scaled down.
     public var capacity: CapacityOptions?

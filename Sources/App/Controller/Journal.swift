@@ -209,14 +209,6 @@ extension NoticeRecord.Kind {
 }
 
 extension Action.Kind {
-    /// Whether the action gives a pod its node.
-    var isPlacing: Bool {
-        switch self {
-        case .release, .bind: true
-        default: false
-        }
-    }
-
     var title: String {
         switch self {
         case .release: "release"

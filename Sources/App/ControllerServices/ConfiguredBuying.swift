@@ -163,7 +163,9 @@ struct SupplyService: Service {
                 }
             }
             known = completed
-            do { try await drift?.write() } catch { self.warn(ofDrift: error) }
+            await self.controller.queueingRequests { [drift] in
+                do { try await drift?.write() } catch { self.warn(ofDrift: error) }
+            }
         }
     }
 

@@ -106,6 +106,11 @@ struct Outbox: Sendable {
 
     // MARK: Results
 
+    /// Nil if the action is not in progress.
+    func requestTime(ofPodCall id: ActionID) -> Instant? { self.podCalls[id]?.sinceMillis }
+
+    func awaitsPoolCall(_ id: ActionID) -> Bool { self.poolCalls[id] != nil }
+
     /// - Returns: The action and when it was requested; nil if it is not in progress.
     mutating func finishPodCall(_ id: ActionID) -> (action: Action, sinceMillis: Instant)? {
         self.podCalls.removeValue(forKey: id)

@@ -106,6 +106,10 @@ public struct KubernetesClient: Sendable {
     }
 
     func answer(to request: HTTPRequest, in memory: inout AnswerMemory) async throws(KubernetesError) -> JSONDocument {
+        // The wait comes before the fence is checked.
+        let turn = CallQueue.ofEachRequest
+        if let turn, await !turn.queue.enter(turn.urgency) { throw .transport(HTTPTransportError(.cancelled)) }
+        defer { if let turn { turn.queue.leave(turn.urgency) } }
         let response = try await self.open(request)
         do throws(HTTPTransportError) {
             try await response.body.collect(into: &memory.bytes, upTo: self.options.answerLimit)

@@ -80,7 +80,7 @@ extension PoolAction.Kind {
         case .mark(let target, let mark):
             [
                 ("pod", "\(target.key)"), ("node", "\(mark.node)"),
-                ("by", mark.byMillis.map(Timestamp.text) ?? "unknown"),
+                ("by", mark.timeText),
             ]
         }
     }

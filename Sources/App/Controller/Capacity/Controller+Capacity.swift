@@ -51,38 +51,52 @@ extension Controller {
         self.journal.audit(action)
     }
 
-    /// Performs the pool actions concurrently with each other and with the actions on pods. No two pool actions concern
-    /// the same claim, pool, node or pod.
+    /// No two pool actions in progress concern the same claim, pool, node or pod.
     func perform(_ actions: [PoolAction]) {
-        guard !self.isStopping else { return }
-        self.marksInQueue += actions.filter(\.kind.isMark)
-        let performer = PoolActionPerformer(
-            client: self.client.fenced(by: self.election.fence), fence: self.election.fence,
-            provider: self.options.capacity?.provider,
-            namespace: self.options.leaseNamespace, timestamp: { Timestamp.now() }, instance: self.options.identity,
-            autoscaledPools: self.observer.autoscaledPools, journal: self.journal,
-            startingClaims: actions.isEmpty ? [] : self.loop.read { $0.startingNodeClaims })
-        // Only checkpoint annotations (`mark` actions) are queued, because a large gang needs thousands and they must
-        // not delay a purchase. The other actions are few and start at once.
-        var next = actions.filter { !$0.kind.isMark }
-        let free = max(0, self.options.parallelActions - self.runningPoolActions.count)
-        next += self.marksInQueue.prefix(free)
-        self.marksInQueue.removeFirst(min(free, self.marksInQueue.count))
-        for action in next {
-            self.audit(action)
-            self.runningPoolActions[action.id] = Task {
-                let start = ContinuousClock.now
-                let (result, problem, reports) = await performer.perform(action)
-                for report in reports { self.loop.receive(report) }
-                self.finished(
-                    self.loop.read { $0.withChosenOffering(action) }, result, problem,
-                    after: ContinuousClock.now - start)
+        for action in actions { self.startCall { await $0.perform(action) } }
+    }
+
+    private func perform(_ action: PoolAction) async {
+        switch action.kind {
+        case .launch, .list:
+            // A provider may wait for its cloud, or send many requests side by side.
+            await self.send(action) { [queue = self.queue] performer in
+                await queue.queueingEachRequest(as: action.urgency) { await performer.perform(action) }
             }
+        case .record, .forget, .delete, .taint, .mark:
+            await self.inTurn(action.urgency) { await self.send(action) { await $0.perform(action) } }
         }
     }
 
-    private func finished(_ action: PoolAction, _ result: PoolResult, _ problem: String?, after time: Duration) {
-        self.runningPoolActions[action.id] = nil
+    private func send(
+        _ action: PoolAction,
+        by perform: (PoolActionPerformer) async -> (result: PoolResult, problem: String?, reports: [LaunchReport])
+    ) async {
+        guard !self.isStopping, self.loop.read({ $0.mayStillSend(action) }) else {
+            return self.answer(.poolFinished(action.id, .unavailable))
+        }
+        var performer = PoolActionPerformer(
+            client: self.client.fenced(by: self.election.fence), fence: self.election.fence,
+            provider: self.options.capacity?.provider, namespace: self.options.leaseNamespace,
+            autoscaledPools: self.observer.autoscaledPools, journal: self.journal, writes: self.writes)
+        if case .list = action.kind { performer.startingClaims = self.loop.read { $0.startingNodeClaims } }
+        self.audit(action)
+        let start = ContinuousClock.now
+        let (result, problem, reports) = await perform(performer)
+        for report in reports { self.loop.receive(report) }
+        self.note(self.loop.read { $0.withChosenOffering(action) }, result, problem, after: ContinuousClock.now - start)
+        let event: Event = .poolFinished(action.id, result)
+        switch action.kind {
+        case .taint(let node, _, _): self.whenWatched(.node(node)) { $0.answer(event) }
+        case .mark(let target, let mark):
+            // A pod that has already ended gets the event too. After the other failures the mark is repeated.
+            if result != .unavailable, result != .unknown { self.write(mark.events(for: target)) }
+            self.answer(event)
+        case .record, .launch, .forget, .delete, .list: self.apply(event)
+        }
+    }
+
+    private func note(_ action: PoolAction, _ result: PoolResult, _ problem: String?, after time: Duration) {
         if case .forget(let claim) = action.kind, result == .succeeded { self.auditedLaunches.remove(claim.token) }
         self.activity.finished(action, result, atSeconds: Timestamp.seconds)
         var title = result.title
@@ -97,10 +111,5 @@ extension Controller {
             let isFailedDeletion = !action.deletions.isEmpty && problem != nil
             self.journal.log(isFailedDeletion ? .warning : .info, action.kind.title, action.kind.fields + answer)
         }
-        self.apply(.poolFinished(action.id, result))
     }
-}
-
-extension PoolAction.Kind {
-    fileprivate var isMark: Bool { if case .mark = self { true } else { false } }
 }

@@ -38,7 +38,10 @@ extension Controller {
         }
         changes.objects.removeAll { pod in
             guard let work = PlaceholderObject.work(of: pod, in: namespace) else { return false }
-            self.placeholders.existing[work, default: [:]][pod.key.name] = PlaceholderObject.isUnschedulable(pod.value)
+            // The watch may show the pod as it was before Berth marked it.
+            let isMarked: Bool = self.placeholders.existing[work]?[pod.key.name] == true
+            self.placeholders.existing[work, default: [:]][pod.key.name] =
+                isMarked || PlaceholderObject.isUnschedulable(pod.value)
             if pod.value["metadata"]?["deletionTimestamp"] != nil { self.placeholders.remove(pod.key.name, of: work) }
             return true
         }
@@ -99,7 +102,10 @@ extension Controller {
             guard await earlier?.value != false else { return false }
             do throws(KubernetesError) {
                 try await self.deletePlaceholders(of: work, besides: wanted ?? self.loop.wantedPlaceholders ?? [])
-                for placeholder in wanted ?? [] { try await self.create(placeholder) }
+                for placeholder in wanted ?? [] {
+                    try await self.result { () async throws(KubernetesError) in try await self.create(placeholder) }
+                        .get()
+                }
                 self.placeholders.refusals[work] = nil
                 return true
             } catch {
@@ -120,25 +126,31 @@ extension Controller {
         let names: [String] = Array(
             Set(self.placeholders.existing[work, default: [:]].keys).subtracting(kept.map(\.name)))
         // The start of a gang may wait for this.
-        for first in stride(from: 0, to: names.count, by: self.options.parallelActions) {
-            let calls: [Task<KubernetesError?, Never>] = names[first...].prefix(self.options.parallelActions).map {
-                name in
-                Task { await self.deletePlaceholder(name, of: work) }
+        let calls: [Task<Result<Void, KubernetesError>, Never>] = names.map { name in
+            Task {
+                await self.result { () async throws(KubernetesError) in try await self.deletePlaceholder(name, of: work)
+                }
             }
-            var failure: KubernetesError?
-            for call in calls { failure = await call.value ?? failure }
-            if let failure { throw failure }
         }
+        var results: [Result<Void, KubernetesError>] = []
+        for call in calls { results.append(await call.value) }
+        for result in results { try result.get() }
     }
 
-    private func deletePlaceholder(_ name: String, of work: Placeholder.Work) async -> KubernetesError? {
+    /// Makes the call in its turn.
+    private func result(of call: () async throws(KubernetesError) -> Void) async -> Result<Void, KubernetesError> {
+        await self.inTurn(.placement) { () async -> Result<Void, KubernetesError> in
+            do throws(KubernetesError) { return .success(try await call()) } catch { return .failure(error) }
+        } ?? .success(())
+    }
+
+    private func deletePlaceholder(_ name: String, of work: Placeholder.Work) async throws(KubernetesError) {
         do throws(KubernetesError) {
             try await self.client.fenced(by: self.election.fence).delete(.pod(self.options.leaseNamespace, name))
         } catch {
-            guard error.status?.code == 404 else { return error }
+            guard error.status?.code == 404 else { throw error }
         }
         self.placeholders.remove(name, of: work)
-        return nil
     }
 
     private func create(_ placeholder: Placeholder) async throws(KubernetesError) {

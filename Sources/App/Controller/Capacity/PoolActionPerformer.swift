@@ -17,15 +17,13 @@ struct PoolActionPerformer: Sendable {
     let provider: (any NodePoolProvider)?
     /// The namespace of the launch claims.
     let namespace: String
-    let timestamp: @Sendable () -> String
-    /// The name of this process in events.
-    let instance: String
     /// The pools whose nodes cluster-autoscaler may remove unless they are protected.
     var autoscaledPools: Set<String> = []
     /// Gets the audit lines of deletions.
     var journal: Journal = .silent
     /// See `ControlLoop.startingNodeClaims`.
     var startingClaims: [LaunchClaim] = []
+    var writes: UnwatchedWrites = UnwatchedWrites()
 
     /// The pod annotation with the time at which the pod's node is reclaimed: `2026-11-26T10:00:00Z`, or `unknown`.
     static let checkpointAnnotation = "berth.dev/checkpoint-by"
@@ -155,12 +153,15 @@ struct PoolActionPerformer: Sendable {
     /// that was read as a precondition. A taint with the key of an earlier release counts as the same taint.
     private func taint(_ name: NodeName, _ taint: Taint, isPresent: Bool) async throws(KubernetesError) -> PoolResult {
         let path = ResourcePath.node(name.rawValue)
-        let node = JSONTree(try await self.client.get(path).root)
+        let read: JSONDocument = try await self.client.get(path)
+        self.writes.note(read, of: .node(name))
+        let node = JSONTree(read.root)
         let known = node[path: ["spec", "taints"]]?.elements ?? []
         var taints = known.filter { entry in entry["key"]?.string.map { Taint.renamedKeys[$0] ?? $0 } != taint.key }
         if isPresent {
             var entry: JSONTree = ["key": .string(taint.key), "effect": .string(taint.effect.rawValue)]
             if !taint.value.isEmpty { entry["value"] = .string(taint.value) }
+            if known.contains(entry), known.count == taints.count + 1 { return .succeeded }
             taints.append(entry)
         } else if taints.count == known.count {
             return .succeeded
@@ -175,28 +176,18 @@ struct PoolActionPerformer: Sendable {
                 .init(DisruptionOwner.scaleDownDisabled, "true"), .init(DisruptionOwner.annotation, "true"),
             ])
         }
-        try await self.client.patch(path, .merge, ["metadata": metadata, "spec": ["taints": .array(taints)]])
+        let patch: JSONTree = ["metadata": metadata, "spec": ["taints": .array(taints)]]
+        self.writes.note(try await self.client.patch(path, .merge, patch), of: .node(name))
         return .succeeded
     }
 
     private func mark(_ target: PodTarget, _ mark: CheckpointMark) async throws(KubernetesError) -> PoolResult {
-        let time = mark.byMillis.map(Timestamp.text) ?? "unknown"
-        // Write the event first, because a pod that is being evicted may be gone before the annotation is written. A
-        // failure to write the event is ignored.
-        let event = ClusterEvent(
-            apiVersion: "v1", kind: "Pod", namespace: target.key.namespace, name: target.key.name, uid: target.uid,
-            reason: mark.eviction == nil ? "NodeInterrupted" : "EvictionPlanned",
-            note: mark.sentence + "; checkpoint by \(time)",
-            isWarning: true, action: "Interrupting")
-        for event in mark.stopsServiceFor.map({ ClusterEvent.warnings(ofLast: target, for: $0, at: time) }) ?? [event] {
-            try? await event.create(with: self.client, at: self.timestamp(), by: self.instance)
-        }
         try await self.client.patch(
             .pod(target.key.namespace, target.key.name), .merge,
             [
                 "metadata": [
                     "uid": .string(target.uid),
-                    "annotations": .object([.init(Self.checkpointAnnotation, .string(time))]),
+                    "annotations": .object([.init(Self.checkpointAnnotation, .string(mark.timeText))]),
                 ]
             ])
         return .succeeded

@@ -5,18 +5,20 @@ import KubernetesClient
 import LoopImport
 import SchedulingModel
 
-/// Performs the loop's cleanups, one after the other, so that they never crowd out placements.
+/// Performs the loop's cleanups, one after the other.
 extension Controller {
     func perform(_ cleanups: [Cleanup]) {
         self.cleanupsInQueue += cleanups
         guard self.cleaning == nil, !self.cleanupsInQueue.isEmpty else { return }
         self.cleaning = Task {
             while !self.isStopping, let cleanup = self.cleanupsInQueue.popFirst() {
-                await self.beginTurn(cleanup.target.key)
-                if self.loop.needs(cleanup) { await self.perform(cleanup) }
-                self.endTurn(cleanup.target.key)
-                self.loop.finish(cleanup, atMillis: self.nowMillis)
-                self.sleepUntilDeadline()
+                await self.inTurn(.tidying, about: cleanup.target.key) {
+                    if self.loop.needs(cleanup) { await self.perform(cleanup) }
+                }
+                self.whenWatched(.pod(cleanup.target.key)) { controller in
+                    controller.loop.finish(cleanup, atMillis: controller.nowMillis)
+                    controller.sleepUntilDeadline()
+                }
             }
             self.cleanupsInQueue = []
             self.cleaning = nil
@@ -55,8 +57,7 @@ extension Controller {
     private func ungate(_ pod: ManifestObject, _ key: PodKey, because reason: String) async -> Bool {
         guard let patch = ReleasePatch(ungating: pod, gate: self.configuration.placementGate) else { return false }
         do throws(KubernetesError) {
-            try await self.client.fenced(by: self.election.fence).patch(
-                .pod(key.namespace, key.name), .json, patch.operations)
+            try await self.patch(key, .json, patch.operations)
             self.journal.auditUngating(of: key, uid: pod.uid, because: reason)
             return true
         } catch {
@@ -68,11 +69,18 @@ extension Controller {
     private func setDeletionCost(of pod: ManifestObject, _ key: PodKey, to cost: Int32) async {
         guard let patch = DeletionCost.patch(of: pod, to: cost) else { return }
         do throws(KubernetesError) {
-            try await self.client.fenced(by: self.election.fence).patch(.pod(key.namespace, key.name), .merge, patch)
+            try await self.patch(key, .merge, patch)
         } catch {
             if error.status?.code == 404 || error.status?.code == 409 { return }
             self.journal.log(.warning, "deletion cost not written", [("pod", "\(key)"), ("error", "\(error)")])
         }
+    }
+
+    private func patch(
+        _ key: PodKey, _ kind: KubernetesClient.PatchKind, _ patch: JSONTree
+    ) async throws(KubernetesError) {
+        let client: KubernetesClient = self.client.fenced(by: self.election.fence)
+        self.writes.note(try await client.patch(.pod(key.namespace, key.name), kind, patch), of: .pod(key))
     }
 
     /// The API path of ResourceClaims; nil if the cluster does not serve them.

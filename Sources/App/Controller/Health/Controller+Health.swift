@@ -48,7 +48,7 @@ extension Controller {
         let due = self.health.conditions.due(report, flagged: self.observer.falseConditions, self.cache)
         guard !due.isEmpty else { return }
         self.health.round = Task {
-            for condition in due where !self.isStopping { await self.write(condition) }
+            for condition in due { await self.inTurn(.tidying) { await self.write(condition) } }
             // The pause limits the writes for a flapping node, and the retries.
             try? await Task.sleep(for: .seconds(1))
             self.health.round = nil

@@ -19,8 +19,8 @@ extension Controller {
             if case .market = call, !self.buysNodes { continue }
             let (object, title) = self.object(of: call)
             self.records.tasks[object.name] = Task {
-                let result = await self.result(of: call, on: object, title: title)
-                guard !self.isStopping else { return }
+                let result = await self.inTurn(.placement) { await self.result(of: call, on: object, title: title) }
+                guard let result, !self.isStopping else { return }
                 self.loop.receive(result, atMillis: self.nowMillis)
                 if let spent = self.loop.spentThisMonthMicroUSD {
                     self.metrics.set(.spentThisMonth, to: Double(spent) / 1e6)

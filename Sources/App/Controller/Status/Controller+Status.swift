@@ -6,6 +6,7 @@ import SchedulingModel
 
 /// The state of the controller's status reports, which tell users why pods and gangs are pending.
 struct StatusReporting {
+    /// A round queues no more updates at a time, so that other calls need not wait behind a long backlog.
     fileprivate static let parallelCalls = 8
     /// After this many updates in a round, 50 are written a second, so that they do not slow down the bindings.
     fileprivate static let burst = 100
@@ -24,7 +25,7 @@ struct StatusReporting {
 
 extension Controller {
     /// Writes the events and conditions that are due for the newest plan. Only the leader does this. These writes
-    /// decide nothing, so they run concurrently with the actions.
+    /// decide nothing, so they are the least urgent calls.
     func reportStatus() {
         guard self.loop.isLeader, self.reporting.round == nil, !self.isStopping, let accepted = self.accepted else {
             return
@@ -32,15 +33,12 @@ extension Controller {
         let isDue = self.reporting.nextMillis.map { $0 <= self.nowMillis } ?? false
         guard isDue || !self.reporting.events.isEmpty || self.reporting.cycle != accepted.plan.cycle else { return }
         self.reporting.cycle = accepted.plan.cycle
-        let events = exchange(&self.reporting.events, with: [])
+        self.write(exchange(&self.reporting.events, with: []))
         let writer = StatusWriter(
             client: self.client.fenced(by: self.election.fence), timestamp: { Timestamp.now() },
             instance: self.options.identity, buysNodes: self.buysNodes && self.loop.hasPools)
         self.reporting.round = Task {
             let (news, source) = await self.dueUpdates()
-            for event in events {
-                try? await event.create(with: writer.client, at: writer.timestamp(), by: writer.instance)
-            }
             await withTaskGroup(of: Void.self) { group in
                 for (count, update) in news.enumerated() {
                     if count >= StatusReporting.burst {
@@ -53,6 +51,18 @@ extension Controller {
             self.reporting.round = nil
             self.reportStatus()
             self.sleepUntilDeadline()
+        }
+    }
+
+    /// An event that cannot be written is dropped.
+    func write(_ events: [ClusterEvent]) {
+        let (client, instance) = (self.client.fenced(by: self.election.fence), self.options.identity)
+        for event in events {
+            self.startCall { controller in
+                await controller.inTurn(.tidying) {
+                    _ = try? await event.create(with: client, at: Timestamp.now(), by: instance)
+                }
+            }
         }
     }
 
@@ -84,12 +94,11 @@ extension Controller {
     /// Writes an update after Berth's other calls about the same pod. A pending reason is skipped if the pod has
     /// been placed since the plan: the reason would be outdated, and the write could delay the pod's release.
     private func writeInTurn(_ update: StatusUpdate, from source: Source, _ writer: StatusWriter) async {
-        guard let pod = update.pod else { return await self.write(update, from: source, writer) }
-        await self.beginTurn(pod)
-        defer { self.endTurn(pod) }
-        let isPlaced = self.loop.isActing(on: pod) || self.loop.pod(pod)?.state.node != nil
-        if !update.isPlaced, isPlaced { return self.reporting.updates.forget(update) }
-        await self.write(update, from: source, writer)
+        await self.inTurn(.tidying, about: update.pod) {
+            let isPlaced = update.pod.map { self.loop.isActing(on: $0) || self.loop.pod($0)?.state.node != nil }
+            if !update.isPlaced, isPlaced == true { return self.reporting.updates.forget(update) }
+            await self.write(update, from: source, writer)
+        }
     }
 
     private func write(_ update: StatusUpdate, from source: Source, _ writer: StatusWriter) async {

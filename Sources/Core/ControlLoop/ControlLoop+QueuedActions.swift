@@ -1,0 +1,36 @@
+import SchedulingModel
+
+/// Checks actions that have waited in the caller's queue. The caller answers `unavailable` for one that may not be sent,
+/// and the loop then decides again, as after any call that has failed.
+extension ControlLoop {
+    /// An eviction that has waited for less was decided on a cluster about as new as the watch can show it. Checking it
+    /// again would cost a pass over the pods for each member of a gang.
+    private static let freshMillis: Int64 = 1000
+
+    /// False for an action of an earlier term as leader, and for an eviction that the loop would not request now.
+    package func mayStillSend(_ action: Action, atMillis time: Int64) -> Bool {
+        guard let since = self.outbox.requestTime(ofPodCall: action.id) else { return false }
+        guard case .evict(let target, let reason) = action.kind, !action.isDryRun else { return true }
+        guard !self.isBlind, self.decisions[target.key]?.call.busy == action.id, let pod = self.pods[target.key] else {
+            return false
+        }
+        if Instant(millis: time) < since + Self.freshMillis { return true }
+        let isWanted: Bool = self.grounds.stillWants([target.key: reason])
+        return if case .now = self.evictions.retry(of: pod, reason, isWanted: isWanted, self.view) { true } else {
+            false
+        }
+    }
+
+    /// False for an action of an earlier term as leader, and for a scale-down that was cancelled or has lost its proofs.
+    package func mayStillSend(_ action: PoolAction) -> Bool {
+        guard self.outbox.awaitsPoolCall(action.id) else { return false }
+        if case .taint(let node, let taint, isPresent: true) = action.kind, taint.key == Taint.scaleDown.key {
+            return self.scaleDowns[node] != .cancelled
+        }
+        guard let first = action.deletions.first else { return true }
+        guard let claim = self.launches.token(of: first.machine).flatMap({ self.launches[$0]?.claim }) else {
+            return false
+        }
+        return Set(self.view.deletions(in: claim)).isSuperset(of: action.deletions)
+    }
+}
