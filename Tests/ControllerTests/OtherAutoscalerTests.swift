@@ -35,6 +35,26 @@ struct OtherAutoscalerTests {
         }
     }
 
+    @Test("a pod's condition names the setting that keeps it from the autoscaler", arguments: [nil, "g"])
+    func notLeft(group: String?) async throws {
+        let cluster = Cluster()
+        try await cluster.client.create(
+            ["metadata": ["name": "cluster-autoscaler-status"]],
+            in: ResourcePath(apiVersion: "v1", plural: "configmaps", namespace: "kube-system"))
+        try await cluster.addGroup("g", minMember: 1)
+        try await cluster.addPod("p", group: group, gated: true)
+        var configuration = BerthConfiguration()
+        configuration.capacity.leavesPodsToAutoscaler = false
+        try await cluster.withController(cluster.controller(configuration: configuration)) {
+            try await eventually("the pod is told") {
+                try await cluster.condition("berth.dev/Placed", of: "p")?["message"]?.string?
+                    .contains("leavePodsToAutoscaler is false") == true
+            }
+            #expect(try await cluster.isGated("p"))
+            #expect(try await cluster.client.list(.pods).objects.count == 1)
+        }
+    }
+
     @Test("a gang's placeholders outlast a restart, and go with its start or its deletion", arguments: [true, false])
     func placeholders(starts: Bool) async throws {
         let cluster = Cluster()

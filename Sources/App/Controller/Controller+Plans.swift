@@ -14,7 +14,8 @@ extension Controller {
         self.note(published.verdict, on: published.plan)
         guard published.isAccepted else { return }
         self.updatePlaceholders()
-        let placeholders: [PodKey: PlaceholderStatus]? = self.isLeader ? self.reportPlaceholders(of: published) : nil
+        let mayAsk: Bool = self.isLeader && self.configuration.capacity.leavesPodsToAutoscaler
+        let placeholders: [PodKey: PlaceholderStatus]? = mayAsk ? self.reportPlaceholders(of: published) : nil
         let (metrics, settings) = (self.metrics, self.observer.reportSettings)
         let (cache, queued) = (self.cache, await self.queuedWorkloads())
         let (configuration, autoscaler) = (self.configuration, self.otherAutoscaler)

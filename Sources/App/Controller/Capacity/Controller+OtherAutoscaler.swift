@@ -7,7 +7,8 @@ extension Controller {
     /// Looks for Karpenter and cluster-autoscaler until the task is cancelled. A failed search changes nothing.
     func followOtherAutoscaler() async {
         guard !self.options.isDryRun else { return }
-        guard self.configuration.capacity.leavesPodsToAutoscaler else { return self.use(autoscaler: nil) }
+        // Placeholders of earlier settings go at once. The search then only tells the pods why they get no node.
+        if !self.configuration.capacity.leavesPodsToAutoscaler { self.use(autoscaler: nil) }
         repeat {
             do throws(KubernetesError) {
                 self.use(autoscaler: try await OtherAutoscaler.find(with: self.client))
@@ -23,7 +24,7 @@ extension Controller {
         }
         if exchange(&self.otherAutoscaler, with: autoscaler) != autoscaler {
             self.journal.log(.info, "other autoscaler", [("name", autoscaler?.name ?? "none")])
-            self.loop.use(autoscaler)
+            self.loop.use(self.configuration.capacity.leavesPodsToAutoscaler ? autoscaler : nil)
         }
         self.placeholders.isAutoscalerKnown = true
         self.updatePlaceholders()

@@ -38,7 +38,7 @@ extension PlanReport {
             && self.purchases?.unserved(pod)?.reason ?? .noOfferingFits == .noOfferingFits
     }
 
-    /// For gangs and pods on shared cards that no pool suits.
+    /// For the pods that no pool suits, and that keep their gate.
     private func expectedStatuses(
         _ autoscaler: OtherAutoscaler, _ configuration: BerthConfiguration,
         _ object: (ManifestObject.Key) -> ManifestObject?
@@ -47,12 +47,15 @@ extension PlanReport {
         for pending in self.plan.pending where pending.reason.isForLackOfNodes {
             guard !configuration.buysNodes || self.hasNoPool(for: pending.pod),
                 let index = self.snapshot.podIndex(of: pending.pod), case let pod = self.snapshot.pods[index],
-                pod.group.map({ self.snapshot.group($0)?.isLonePod != true }) == true || pod.asksForShare,
                 autoscaler.mayServe(pod)
             else { continue }
-            // A pod that does not exist yet may get the gate.
+            let isSingle: Bool = pod.group.map { self.snapshot.group($0)?.isLonePod == true } ?? true
+            let needsGate: Bool = !isSingle || pod.asksForShare
+            guard needsGate || !configuration.capacity.leavesPodsToAutoscaler else { continue }
+            // A pod that does not exist yet gets the gate if it needs one.
             let known: ManifestObject? = object(ManifestObject.Key(namespace: pod.key.namespace, name: pod.key.name))
-            guard known.map({ ObservedPodReader.gates(of: $0.value).contains(configuration.placementGate) }) ?? true
+            guard
+                known.map({ ObservedPodReader.gates(of: $0.value).contains(configuration.placementGate) }) ?? needsGate
             else { continue }
             statuses[pod.key] =
                 autoscaler.obstacle(toPlaceholdersFor: [pod], configuration).map(PlaceholderStatus.withheld) ?? .asked

@@ -20,6 +20,7 @@ struct StatusPace {
         var start: ExpectedStart?
         var idleHolder: PodKey?
         var launchFailure: String?
+        var otherAutoscaler: String?
 
         var promisesStart: Bool { if case .waitForTermination? = self.fix { true } else { false } }
     }
@@ -68,15 +69,18 @@ struct StatusPace {
     ///   - unserved: Why no node is bought for the pod.
     ///   - position: The pod's position in the queue.
     ///   - idleHolder: The first pod that holds idle GPUs in the pod's way.
+    ///   - otherAutoscaler: Whether another autoscaler is asked for the pod's node, in words.
     ///   - start: The pod's expected start, and the time of the plan that says so.
     mutating func isDue(
         _ uid: String, _ pending: PendingPod, newNode: OfferingKey? = nil, startingNode: NodeName? = nil,
         unserved: UnservedPod? = nil, position: Int? = nil, reservedNode: NodeName? = nil, idleHolder: PodKey? = nil,
-        launchFailure: String? = nil, start: (expected: ExpectedStart, atSeconds: Int64)? = nil, at now: Int64
+        launchFailure: String? = nil, otherAutoscaler: String? = nil,
+        start: (expected: ExpectedStart, atSeconds: Int64)? = nil, at now: Int64
     ) -> Bool {
         var reported = Reported(
             reason: pending.reason, fix: pending.fix, newNode: newNode, startingNode: startingNode, unserved: unserved,
-            position: position, reservedNode: reservedNode, idleHolder: idleHolder, launchFailure: launchFailure)
+            position: position, reservedNode: reservedNode, idleHolder: idleHolder, launchFailure: launchFailure,
+            otherAutoscaler: otherAutoscaler)
         var wait = self.waits[uid] ?? Wait(sinceMillis: now, dueMillis: now + Self.firstMillis)
         wait.pass = self.pass
         if wait.reported?.promisesStart == true, !reported.promisesStart {

@@ -120,7 +120,7 @@ struct StatusUpdates {
             startingNode: report.startingNodes[pending.pod], unserved: report.purchases?.unserved(pending.pod),
             position: entry?.position, reservedNode: report.reservedNode(of: pending.pod),
             idleHolder: report.idleHolders(inTheWayOf: pending).first?.pod,
-            launchFailure: report.launchFailures[pending.pod],
+            launchFailure: report.launchFailures[pending.pod], otherAutoscaler: report.hiddenPods[pending.pod],
             start: entry.map { (expected: $0.start, atSeconds: report.atSeconds) },
             at: now)
         guard isDue else { return }
