@@ -10,14 +10,17 @@ extension CapacityPlanner {
     ) throws(RefusedPlan) {
         let gangs: [CapacityDemand.Gang] = all.filter { $0.pods.contains(where: trial.isPending) }
         guard !gangs.isEmpty, case let snapshot = trial.original else { return }
-        let fitting: Set<PodKey> = try self.buyWhatIsMissing(gangs, &available, &trial)
+        let existing: UseOfExistingNodes = try self.buyWhatIsMissing(gangs, &available, &trial)
         for gang in gangs where gang.pods.contains(where: trial.isPending) {
             let launches: GangLaunches = GangLaunches(
                 gang, available: available, interruptions: self.interruptions, snapshot: snapshot)
-            if let reason = launches.refusal { refusals.note(gang.pods, reason, fullPools: launches.fullPools) }
+            let fullPools: [FullPool] = launches.fullPools.map { pool in
+                existing.fullPools[gang.key]?.first { $0.name == pool.name } ?? pool
+            }
+            if let reason = launches.refusal { refusals.note(gang.pods, reason, fullPools: fullPools) }
             if launches.refusal == .noOfferingFits,
                 let member = available.blockingMember(
-                    among: gang.pods.filter { !fitting.contains(snapshot.pods[$0].key) }, in: snapshot)
+                    among: gang.pods.filter { !existing.fitting.contains(snapshot.pods[$0].key) }, in: snapshot)
             {
                 refusals.note(gang.pods, blockedBy: member)
             }
@@ -27,23 +30,28 @@ extension CapacityPlanner {
         }
     }
 
+    private struct UseOfExistingNodes {
+        /// The members that fit on existing nodes.
+        var fitting: Set<PodKey> = []
+        /// For each gang, the limits that forbid even the machines that it lacks.
+        var fullPools: [PodGroupKey: [FullPool]] = [:]
+    }
+
     /// The most gangs that are also tried one after the other. Each costs a plan of the whole cluster.
     private static let turnLimit: Int = 8
 
     /// Buys for the gangs at once, or one after the other if they gain by using what the earlier ones leave.
-    ///
-    /// - Returns: The members that fit on existing nodes.
     private func buyWhatIsMissing(
         _ gangs: [CapacityDemand.Gang], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
-    ) throws(RefusedPlan) -> Set<PodKey> {
+    ) throws(RefusedPlan) -> UseOfExistingNodes {
         var (left, inTurns): (AvailableOfferings, PurchaseTrial) = (available, trial)
-        let fitting: Set<PodKey> = try self.buyAtOnce(gangs, &available, &trial)
+        let existing: UseOfExistingNodes = try self.buyAtOnce(gangs, &available, &trial)
         let sizes: [Int] = trial.usedNodes.keys.map { available.offerings[$0].deviceCount }.filter { $0 > 0 }
         let leavesDevices: Bool = gangs.contains { gang in
             let devices: Int = gang.pods.reduce(0) { $0 + trial.original.pods[$1].deviceCount }
             return sizes.contains { !devices.isMultiple(of: $0) }
         }
-        guard leavesDevices, (2...Self.turnLimit).contains(gangs.count) else { return fitting }
+        guard leavesDevices, (2...Self.turnLimit).contains(gangs.count) else { return existing }
         for gang in gangs where gang.pods.contains(where: inTurns.isPending) {
             _ = try self.buyAtOnce([gang], &left, &inTurns)
         }
@@ -54,18 +62,16 @@ extension CapacityPlanner {
         {
             (available, trial) = (left, inTurns)
         }
-        return fitting
+        return existing
     }
 
     /// Tries the best purchase for every gang in one common trial. Most gangs need no further trial.
-    ///
-    /// - Returns: The members that fit on existing nodes.
     private func buyAtOnce(
         _ gangs: [CapacityDemand.Gang], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
-    ) throws(RefusedPlan) -> Set<PodKey> {
+    ) throws(RefusedPlan) -> UseOfExistingNodes {
         let (snapshot, members) = (trial.original, gangs.flatMap(\.pods))
         var (left, capacity, markets) = (available, trial.unheldCapacity, trial.markets(of: members))
-        var (planned, fitting, buyerCount): ([Int: NodeName], Set<PodKey>, Int) = ([:], [], 0)
+        var (planned, existing, buyerCount): ([Int: NodeName], UseOfExistingNodes, Int) = ([:], UseOfExistingNodes(), 0)
         var emptyPrices: [NodeName: Int64] = self.nodePrices
         for pod in snapshot.pods where !emptyPrices.isEmpty && pod.usesDevices && !pod.isDaemonOrStaticPod {
             if let node = pod.node { emptyPrices[node] = nil }
@@ -73,11 +79,12 @@ extension CapacityPlanner {
         for var gang in gangs {
             gang.pods = gang.pods.filter(trial.isPending)
             let free: FreePlaces = FreePlaces(of: gang, beside: left.offerings, emptyPrices, &capacity, snapshot)
-            fitting.formUnion(free.anywhere.keys)
+            existing.fitting.formUnion(free.anywhere.keys)
             // Workers need to be near each other more than near their head.
             if gang.requiredAxes.isEmpty, free.hasWorkers || !gang.workerZones.isEmpty { gang.zones = gang.workerZones }
             let launches: GangLaunches = GangLaunches(
                 gang, besides: free, available: left, interruptions: self.interruptions, snapshot: snapshot)
+            existing.fullPools[gang.key] = launches.fullPools
             guard let choice = markets.choose(among: launches, in: snapshot, left, self.interruptions) else { continue }
             var new: ArraySlice<NodeName> = trial.add(choice.launches, for: gang.key)[...]
             let first: NodeName? = new.first
@@ -87,7 +94,7 @@ extension CapacityPlanner {
             capacity.take(choice.freePlaces)
             buyerCount += 1
         }
-        guard buyerCount > 0 else { return fitting }
+        guard buyerCount > 0 else { return existing }
         var shared: PurchaseTrial = trial
         try trial.replan(holding: planned)
         trial.dropUnusedNodes()
@@ -102,7 +109,7 @@ extension CapacityPlanner {
             }
         }
         available.take(used: trial.usedNodes)
-        return fitting
+        return existing
     }
 
     /// Makes the best purchase that lets the planner place more members of the gang than before.
