@@ -52,7 +52,44 @@ struct WideLaunchTests {
     func wide() {
         let world = Self.refused()
         #expect(world.written["t-2"]?.range == OfferingRange(instanceTypes: ["cheap", "dear", "large"], zones: []))
-        #expect(world.loop.published?.launchFailures == [Self.pod().state.key: ["no quota"]])
+        #expect(
+            world.loop.published?.launchFailures == [Self.pod().state.key: LaunchFailure(["no quota"], isOwn: true)])
+    }
+
+    @Test("the answer stays with its pod through every retry, and another pod learns that it was for other work")
+    func ownAnswer() {
+        var world = Self.refused()
+        world.answer(LaunchReport(token: "t-2", answer: "no quota", isSoldOut: true), .refused(.noCapacity))
+        let (own, other) = (Self.pod().state.key, Self.pod("q").state.key)
+        world.apply(.podChanged(Self.pod("q")))
+        var seen: Set<LaunchFailure?> = []
+        for _ in 0..<80 {
+            #expect(world.loop.published?.launchFailures[own] == LaunchFailure(["no quota"], isOwn: true))
+            seen.insert(world.loop.published?.launchFailures[other])
+            world.pass(1000)
+            world.write()
+        }
+        #expect(world.written["t-3"] != nil)
+        #expect(seen == [nil, LaunchFailure(["no quota"], isOwn: false)])
+    }
+
+    @Test("the answer stays if a node for other work joins")
+    func otherNode() {
+        var world = Self.refused()
+        world.apply(.podChanged(Self.pod("q") { $0 = .gpu("q", count: 1) }))
+        world.pass(5000)
+        world.write()
+        for action in world.asked {
+            guard case .launch(let claim) = action.kind, claim.token == "t-3" else { continue }
+            world.answer(action, .launched([MachineID("m1")]))
+        }
+        var node: NodeState = .gpu("m1", count: 1, labels: [Self.zone: "a"])
+        node.providerID = "sim:///a/m1"
+        world.apply(.nodeChanged(node))
+        world.write()
+        world.write()
+        #expect(world.written["t-3"]?.machines.map(\.phase) == [.joined])
+        #expect(world.loop.published?.launchFailures[Self.pod().state.key]?.answers == ["no quota"])
     }
 
     @Test("a much more expensive type waits for one that only some zones have")
@@ -77,7 +114,7 @@ struct WideLaunchTests {
         world.pass(29_000)
         world.write()
         #expect(world.written.count == 2)
-        #expect(world.loop.published?.launchFailures.values.first?.map(\.utf8.count) == [320, 8])
+        #expect(world.loop.published?.launchFailures.values.first?.answers.map(\.utf8.count) == [320, 8])
         world.pass(32_000)
         world.write()
         #expect(world.written["t-3"]?.range == world.written["t-2"]?.range)
@@ -160,7 +197,7 @@ struct WideLaunchTests {
         world.answerList([])
         world.write()
         #expect(world.written["t-2"]?.range?.zones == ["b"])
-        #expect(world.loop.published?.launchFailures.values.first == ["allocation failed"])
+        #expect(world.loop.published?.launchFailures.values.first?.answers == ["allocation failed"])
     }
 
     @Test("a pool's minimum gets no larger machines")

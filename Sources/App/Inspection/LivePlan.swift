@@ -67,7 +67,7 @@ package struct LivePlan {
         let (prices, failure) = await KarpenterPrices.read(for: settings)
         run.livePrices = prices
         run.autoscaler = try? await OtherAutoscaler.find(with: client)
-        if run.request.explain != nil, settings.buysNodes {
+        if settings.buysNodes, !run.request.listsQueue {
             run.liveFailures = await ReportedFailures.sentences(from: client)
         }
         let ofPrices: [String] = failure.map { ["warning: \($0)"] } ?? []

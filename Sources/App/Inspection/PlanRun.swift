@@ -163,6 +163,14 @@ package struct PlanRun: Sendable {
                 of: stall.rollout, updatedCount: stall.updatedCount, oldPods: stall.oldPods,
                 uncreatedPodCount: stall.uncreatedPodCount)
         }
+        var doubts: [InputDoubt] = doubts
+        if listed == nil, settings.findsPools, found.isEmpty, omissions.isEmpty, cluster.snapshot.nodes.isEmpty,
+            !objects.contains(where: { $0.kind == "Pod" && !$0.uid.isEmpty }),
+            let catalog = CatalogPools(for: cluster.snapshot.pods)
+        {
+            settings.pools = catalog.pools
+            doubts = doubts.map { $0.code == .missingNodes ? catalog.doubt : $0 }
+        }
         cluster.doubts = doubts + cluster.doubts + [self.doubtOfNamespace(cluster, objects)].compactMap(\.self)
         findings += cluster.findings
         if self.request.isStrict, !findings.isEmpty { return Self.refused(findings) }
@@ -251,7 +259,7 @@ package struct PlanRun: Sendable {
             if self.request.explain == nil, ![.name, .wide].contains(self.request.output) {
                 report.estimatePacking(ReportSettings(settings, pools: pools))
             }
-            if self.request.explain != nil {
+            if !published.plan.pending.isEmpty {
                 report.launchFailures = self.liveFailures ?? ReportedFailures.sentences(in: objects)
             }
             if !found.isEmpty { report.purchases = report.purchases?.forFoundPools }
@@ -263,7 +271,7 @@ package struct PlanRun: Sendable {
                 FoundPool.doubt(omitting: omissions, published.plan, published.purchases),
                 FoundPool.doubt(excludedBy: found, published.purchases),
                 FoundPool.doubt(offeredBy: found, published.purchases, published.snapshot),
-                found.isEmpty ? InputDoubt.noSpendLimit(settings, buyingFrom: bought) : nil,
+                found.isEmpty && !settings.findsPools ? InputDoubt.noSpendLimit(settings, buyingFrom: bought) : nil,
             ].compactMap(\.self)
             let ofPrices = Self.doubts(ofPricesIn: published.purchases ?? PurchasePlan(), pools, settings)
             let doubts = (cluster.doubts + notices + ofSettings + ofPrices).filter { $0.concerns(published.plan) }

@@ -116,7 +116,9 @@ extension PlanReport {
         }
         lines += self.domainTable(evidence)
         if let holders = self.holderText(for: pending) { lines += ["", "In its way", "  \(holders)"] }
-        if let node = self.startingNodes[pending.pod] {
+        if let joining = self.joiningText(for: pending) {
+            lines += ["", "\(style.good("Planned on new nodes")); \(joining)"]
+        } else if let node = self.startingNodes[pending.pod] {
             lines += ["", "\(style.good("Planned on a node that is starting")): \(node)"]
         } else if let node = self.newNodes[pending.pod] {
             lines += ["", "\(style.good("Planned on a new node")): \(node)"]

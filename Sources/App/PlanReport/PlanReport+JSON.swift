@@ -118,8 +118,11 @@ extension PlanReport {
                 last.flatMap { $0.evidence == pending.evidence ? $0.value : nil } ?? self.value(of: pending.evidence)
             last = (pending.evidence, evidence)
             let newNode = self.startingNodes[pending.pod]?.rawValue ?? self.newNodes[pending.pod]?.description
-            let notes = [("newNode", newNode), ("idleHolders", self.idleText(for: pending))]
-                .compactMap { key, text in text.map { ReportValue.Member(key, .string($0)) } }
+            let notes = [
+                ("newNode", newNode), ("launchFailure", self.launchFailures[pending.pod]),
+                ("idleHolders", self.idleText(for: pending)),
+            ]
+            .compactMap { key, text in text.map { ReportValue.Member(key, .string($0)) } }
             return .object(
                 [
                     .init("namespace", .string(pending.pod.namespace)),

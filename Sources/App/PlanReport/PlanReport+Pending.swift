@@ -8,6 +8,7 @@ extension PlanReport {
         var holders: String?
         /// Why no node is bought, or why one is although the fix needs none.
         var purchase: String?
+        var launchFailure: String?
         var fix: String?
         var makesRoomForOne: Bool
         var waitsForTurn: Bool
@@ -69,7 +70,7 @@ extension PlanReport {
         var answer = Answer(
             reason: pending.reason, message: self.message(for: pending),
             holders: self.holderText(for: pending),
-            purchase: self.whyNotBought(pending),
+            purchase: self.whyNotBought(pending), launchFailure: self.launchFailures[pending.pod],
             fix: self.wayOut(of: pending), makesRoomForOne: pending.fix?.makesRoom ?? false,
             waitsForTurn: self.waitsForTurn(pending.pod))
         if case .changeRollout? = pending.fix, self.newNodes[pending.pod] != nil {
@@ -79,6 +80,7 @@ extension PlanReport {
         {
             (answer.fix, answer.makesRoomForOne) = ("wait for the new node: \(node)", false)
         }
+        if let joining = self.joiningText(for: pending) { (answer.fix, answer.makesRoomForOne) = (joining, false) }
         return answer
     }
 
@@ -115,6 +117,7 @@ extension PlanReport {
             }
             if let holders = answer.holders { lines.append("      " + style.quiet("in its way: ") + holders) }
             if let purchase = answer.purchase { lines.append("      " + purchase) }
+            if let failure = answer.launchFailure { lines.append("      " + failure) }
             guard let fix = answer.fix, fix != shownFix else { continue }
             shownFix = fix
             let isForOne = answer.makesRoomForOne && (entry.gang == nil ? pods.count : equals.count) > 1

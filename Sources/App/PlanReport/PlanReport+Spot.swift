@@ -82,20 +82,23 @@ extension PlanReport {
         return values.isEmpty ? [] : [.init("checkpointSavings", .array(values))]
     }
 
-    func checkpointSection(_ style: TableStyle) -> [String] {
-        guard !self.checkpointSavings.isEmpty else {
-            // Without a stated run time, the price of a purchase cannot include repeated work.
-            let repeating = self.unpreparedWork.filter {
-                $0.pods[0].stopCost.kind == .repeats
-                    && $0.pods.contains { self.newNodes[$0.key]?.capacityType == .spot }
-            }
-            guard let advice = repeating.first?.pods[0].stopCost.advice else { return [] }
-            return [
-                style.heading("Without checkpoints, a long run saves little on spot"),
-                "  an interruption restarts \(AmountText.list(Set(repeating.map(\.name)).sorted())) from the beginning",
-                "  next step: \(advice)",
-            ]
+    /// The price of a purchase assumes a calm market. On recorded markets, long work that repeats costs about as much
+    /// on spot as on demand (docs/benchmarks.md).
+    func repeatedWorkSection(_ style: TableStyle) -> [String] {
+        guard self.newNodes.values.contains(where: { $0.capacityType == .spot }) else { return [] }
+        let repeating = self.unpreparedWork.filter {
+            $0.pods[0].stopCost.kind == .repeats && $0.pods.contains { self.newNodes[$0.key]?.capacityType == .spot }
         }
+        guard let advice = repeating.first?.pods[0].stopCost.advice else { return [] }
+        return [
+            style.heading("Without checkpoints, a long run saves little on spot"),
+            "  an interruption restarts \(AmountText.list(Set(repeating.map(\.name)).sorted())) from the beginning",
+            "  expect a bill between the price on spot and the price on demand",
+        ] + (self.checkpointSavings.isEmpty ? ["  next step: \(advice)"] : [])
+    }
+
+    func checkpointSection(_ style: TableStyle) -> [String] {
+        guard !self.checkpointSavings.isEmpty else { return [] }
         let total = PurchaseReport.text(self.checkpointSavings.reduce(0) { $0.addingSaturated($1.perHourMicroUSD) })
         var columns = AlignedColumns()
         columns.add("WORKLOAD", "USD/HOUR", "A STOP", "NEXT STEP")

@@ -11,7 +11,7 @@ extension PlanReport {
             self.singlesSection(style), self.pendingSection(style), self.queueSection(style),
             self.shareSection(style), self.moveSection(style), self.preemptionSection(style),
             self.purchases?.section(style) ?? [],
-            self.checkpointSection(style),
+            self.repeatedWorkSection(style), self.checkpointSection(style),
             self.healthSection(style),
             self.summarySection(style),
         ]

@@ -71,9 +71,10 @@ extension PlanReport {
         let price =
             PurchaseReport.mark(purchases)
             + PurchaseReport.text(purchases.reduce(0) { $0.addingSaturated($1.pricePerHourMicroUSD) })
+        let total: String = self.totalText(of: purchases).map { ", \($0)" } ?? ""
         let isAlone = self.plan.assignments.isEmpty && self.plan.pending.count == 1
         return [
-            (onNewNodes, "start", "on \(nodes) for \(price) USD per hour"),
+            (onNewNodes, "start", "on \(nodes) for \(price) USD per hour\(total)"),
             (afterEvictions, "start", "after evictions"), (soon, "wait", "for capacity that is on its way"),
             (staying, "stay", "pending"),
         ].filter { $0.0 > 0 }.map { count, verb, rest in

@@ -30,6 +30,8 @@ public struct PlanReport: Sendable {
     public var purchases: PurchaseReport?
     /// Nodes that are bought or about to be bought, by the pod that they are for.
     public var newNodes: [PodKey: OfferingKey] = [:]
+    /// See `noteJoiningGangs`.
+    var joiningGangs: [PodGroupKey: String] = [:]
     /// See `LaunchFailureText`.
     package var launchFailures: [PodKey: String] = [:]
     /// Bought nodes that are unused but not scaled down.

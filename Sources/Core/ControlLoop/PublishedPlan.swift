@@ -22,7 +22,7 @@ public struct PublishedPlan: Sendable {
     /// For each pending pod that waits for a new node, the offering that is being bought or launched.
     public var newNodes: [PodKey: OfferingKey] = [:]
     /// For pending pods, the providers' last answers to failed launches, newest first.
-    package var launchFailures: [PodKey: [String]] = [:]
+    package var launchFailures: [PodKey: LaunchFailure] = [:]
     /// Bought nodes that no workload uses and that are not scaled down. Empty on a replica that does not lead.
     public var keptNodes: [KeptNode] = []
     /// For each pod that waits for a node that has joined but is still starting, that node.

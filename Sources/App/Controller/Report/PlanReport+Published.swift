@@ -44,7 +44,9 @@ extension PlanReport {
             settings.planner.queue.moves == .withCheckpoints
             && !published.snapshot.pods.contains { $0.node != nil && $0.stopCost.checkpointSeconds != nil }
         self.newNodes = published.newNodes
-        self.launchFailures = published.launchFailures.mapValues { LaunchFailureText.sentence($0) }
+        self.launchFailures = published.launchFailures.mapValues {
+            LaunchFailureText.sentence($0.answers, isOwn: $0.isOwn)
+        }
         self.atSeconds = published.wallSeconds
         self.moveObstacles = published.moveObstacles
         self.warnings = self.healthWarnings + self.nodeEndWarnings + self.driftWarnings
@@ -59,6 +61,7 @@ extension PlanReport {
         self.warnings += PlanWarning.ofGuarantees(
             settings.planner.queue, preempts: settings.planner.preempts, in: published.snapshot)
         self.warnings += PlanWarning.ofReservations(published.purchases?.purchases ?? [], from: settings.pools)
+        self.noteJoiningGangs()
         self.extendNewNodesToGangs()
     }
 

@@ -19,7 +19,7 @@ extension NodeLaunches {
     mutating func noteRefusal(of launch: Launch, _ view: PoolView) {
         let claim: LaunchClaim = launch.claim
         let allowed: [OfferingKey] = view.offerings(of: claim).map(\.key)
-        self.refusals.note(launch.report?.answer, for: allowed, of: claim.pool, view.now)
+        self.refusals.note(launch.report?.answer, to: claim, for: allowed, view.now)
         let isSoldOut: Bool = launch.report?.isSoldOut == true && claim.machines.isEmpty
         if isSoldOut {
             self.backoff.knownToKarpenter.formUnion(allowed.map { NodeOffering.ID(pool: claim.pool, key: $0) })

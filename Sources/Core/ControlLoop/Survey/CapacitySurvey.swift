@@ -54,8 +54,8 @@ struct CapacityDecision: Sendable {
     var newNodes: [PodKey: OfferingKey] = [:]
     /// For those of these pods whose launch has begun, its token.
     var tokens: [PodKey: String] = [:]
-    /// See `RecentRefusals.texts`.
-    var launchFailures: [PodKey: [String]] = [:]
+    /// See `RecentRefusals.failures`.
+    var launchFailures: [PodKey: LaunchFailure] = [:]
     var keptNodes: [KeptNode] = []
     /// Whether each bought node is to have `Taint.kept`.
     var isHiddenByNode: [NodeName: Bool] = [:]

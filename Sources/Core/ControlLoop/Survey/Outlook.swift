@@ -60,7 +60,8 @@ struct Outlook {
         for purchase in purchases?.purchases ?? [] {
             for pod in purchase.pods { decision.newNodes[pod] = purchase.offering }
         }
-        decision.launchFailures = view.launches.refusals.texts(for: decision, view)
+        decision.launchFailures = view.launches.refusals.failures(
+            of: self.plan.pending.map(\.pod) + self.plan.assignments.map(\.pod), decision, view)
         return decision
     }
 }
