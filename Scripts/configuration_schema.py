@@ -24,6 +24,8 @@ WRONG: list[Any] = [[]]
 # Keys that no message lists: taints ignore unknown keys, and a signal with `label` has other keys than one without.
 UNLISTED_KEYS = {"taints": ["value", "timeAdded"], "startupTaints": ["value", "timeAdded"]}
 OTHER_FORMS = {"signals": "label"}
+# Maps whose values may be maps of such values again.
+NESTED_MAPS = {"queue.guarantees"}
 # Fields whose value the controller does not read.
 UNREAD_KEYS = {"simulated"}
 # Valid values that must differ from that of a sibling.
@@ -204,6 +206,9 @@ def mapping(field: Field) -> Shape:
     if keys is None:
         value = shape(field.member(UNKNOWN_KEY, {}))
         schema: Json = {"type": ["object"], "additionalProperties": optional(value.schema)}
+        if field.path in NESTED_MAPS:
+            nested = {"type": [*value.schema["type"], "object"], "additionalProperties": optional(value.schema)}
+            schema["additionalProperties"] = optional(value.schema | nested)
         return Shape(schema | ({"minProperties": 1} if field.expected({}) else {}), {"cpu": value.sample})
     name = field.path.removesuffix(".0").rpartition(".")[2]
     usual = record(field, keys or UNLISTED_KEYS.get(name, []), bool(keys), {})

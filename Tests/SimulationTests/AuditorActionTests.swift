@@ -111,7 +111,8 @@ struct AuditorActionTests {
         let target = Self.target("a")
         for kind in [Action.Kind.bind(target, place), .release(target, place), .nominate(target, place.node)] {
             var auditor = Auditor()
-            auditor.checkStandIns([Action(id: ActionID(rawValue: 1), kind: kind)], in: placements, atMillis: 1)
+            auditor.checkStandIns(
+                [Action(id: ActionID(rawValue: 1), kind: kind)], in: placements, .standard, atMillis: 1)
             #expect(auditor.finding?.hasPrefix("ml/a takes the capacity of ml/gang") == true)
         }
     }

@@ -9,7 +9,7 @@ struct TeamWorldTests {
     @Test("every rule holds", arguments: Sample.first(1, of: UInt64(1)...60))
     func holds(seed: UInt64) {
         var options = ChaosOptions()
-        options.hasTeams = true
+        (options.hasTeams, options.hasModels) = (true, seed % 2 == 1)
         #expect(ChaosRun.run(seed: seed, options: options).finding == nil)
     }
 
@@ -20,8 +20,10 @@ struct TeamWorldTests {
         (a.labels, b.labels, policy.ownerLabel, policy.guarantees) = (
             ["app": "a"], ["app": "b"], "app", ["a": 8, "b": 8]
         )
-        let within = reclaims.note(a, for: b, among: [a], policy)
-        let turns = [(a, b), (b, a), (a, b)].map { reclaims.note($0, for: $1, among: [$0, $0], policy) }
+        let within = reclaims.note(a, for: b, TeamShares(holders: [a], policy: policy))
+        let turns = [(a, b), (b, a), (a, b)].map {
+            reclaims.note($0, for: $1, TeamShares(holders: [$0, $0], policy: policy))
+        }
         #expect(within == "ml/a is evicted within the guarantee of a")
         #expect(turns == [nil, nil, "a and b evict each other in turn"])
     }
@@ -31,7 +33,7 @@ struct TeamWorldTests {
         var (policy, reclaims) = (QueuePolicy.standard, Reclaims())
         policy.guarantees = ["ml": 8]
         let (replica, job) = (PodState.replica("chat", gpus: 4, on: "n1"), PodState.gpu("job", count: 8, on: "n2"))
-        let finding = reclaims.note(replica, for: job, among: [replica, job], policy)
+        let finding = reclaims.note(replica, for: job, TeamShares(holders: [replica, job], policy: policy))
         #expect(finding == "replica ml/chat is evicted, although only the jobs of ml borrow")
     }
 
@@ -44,7 +46,8 @@ struct TeamWorldTests {
         var members = ["g-0", "g-1"].map { PodState.gpu($0, count: 4, on: "n2", group: "g") }
         members[0].refusesDisruption = true
         let finding = reclaims.note(
-            replica, for: .gpu("other", count: 4), among: [replica] + members, policy, groups: [gang.key: gang])
+            replica, for: .gpu("other", count: 4),
+            TeamShares(holders: [replica] + members, policy: policy, groups: [gang.key: gang]))
         #expect((finding != nil) == (minimum == 1))
     }
 
@@ -80,6 +83,30 @@ struct TeamWorldTests {
         world.pass(seconds: 400)
         let finding = world.auditor.finding
         #expect(finding?.contains("ml/chat-0") == planted.map { _ in true }, "\(finding ?? "")")
+    }
+
+    @Test(
+        "an urgent job that evicts another team's guaranteed work is found",
+        arguments: [nil, BrokenRule.ranksJobsAboveGuarantees])
+    func urgentBorrower(planted: BrokenRule?) {
+        var world = Self.company(breaking: planted)
+        world.add("owner") { ($0.team, $0.work, $0.podCount) = ("b", .noCheckpoints, 2) }
+        world.pass(seconds: 30)
+        world.add("urgent") { ($0.team, $0.work, $0.podCount, $0.priority) = ("a", .noCheckpoints, 3, 10) }
+        world.pass(seconds: 400)
+        let finding = world.auditor.finding ?? world.auditor.finalFinding(of: world)
+        #expect(finding?.contains("within the guarantee of b") == planted.map { _ in true }, "\(finding ?? "")")
+    }
+
+    @Test("a team that waits for an urgent borrower is found", arguments: [nil, BrokenRule.ranksJobsAboveGuarantees])
+    func urgentHolder(planted: BrokenRule?) {
+        var world = Self.company(breaking: planted)
+        world.add("urgent") { ($0.team, $0.work, $0.podCount, $0.priority) = ("a", .noCheckpoints, 3, 10) }
+        world.pass(seconds: 30)
+        world.add("owner") { ($0.team, $0.work) = ("b", .noCheckpoints) }
+        world.pass(seconds: 400)
+        let finding = world.auditor.finding ?? world.auditor.finalFinding(of: world)
+        #expect(finding?.contains("waits within its guarantee") == planted.map { _ in true }, "\(finding ?? "")")
     }
 
     @Test("a crashed gang that loses its nodes to newer work is found", arguments: [nil, BrokenRule.ignoresCrashes])

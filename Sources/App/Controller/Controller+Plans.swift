@@ -100,7 +100,7 @@ extension Metrics {
                 ([$0.owner, "borrowed"], $0.borrowed),
             ]
         }
-        self.replace(.ownerGPUs, by: Dictionary(uniqueKeysWithValues: shares).mapValues { Double($0) / 1000 })
+        self.replace(.ownerGPUs, by: Dictionary(shares, uniquingKeysWith: +).mapValues { Double($0) / 1000 })
         self.replace(.waiting, by: counts)
         self.set(
             .reservedNodes, to: Double(Set(plan.queueReservations.filter { $0.cause != .spare }.flatMap(\.nodes)).count)

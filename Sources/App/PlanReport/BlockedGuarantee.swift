@@ -8,7 +8,20 @@ struct BlockedGuarantee: Sendable {
         case doNotDisrupt
         case endsWork
         case deadline
+        case retries
         case budget
+
+        init(_ protection: Protection) {
+            self =
+                switch protection {
+                case .notPreemptible, .minimumRun: .notPreemptible
+                case .doNotDisrupt: .doNotDisrupt
+                case .noSuccessor, .endsWork, .localData: .endsWork
+                case .deadline: .deadline
+                case .retries: .retries
+                case .budget, .impliedBudget: .budget
+                }
+        }
     }
 
     let owner: String
@@ -22,10 +35,11 @@ struct BlockedGuarantee: Sendable {
         let why: String =
             switch self.cause {
             case .notPreemptible: "it is not preemptible"
-            case .higherPriority: "it has a higher priority"
+            case .higherPriority: "it has a higher priority, and is a service or placed by another scheduler"
             case .doNotDisrupt: "it is marked not to be disrupted"
             case .endsWork: "a stop would end it"
             case .deadline: "its job could miss its activeDeadlineSeconds"
+            case .retries: "its Job has too few retries left"
             case .budget: "a PodDisruptionBudget covers it"
             }
         let text: String =
@@ -40,7 +54,7 @@ struct BlockedGuarantee: Sendable {
         let end: String = "ask \(self.borrower.owner) to end that work"
         return switch self.cause {
         case .notPreemptible, .higherPriority: end
-        case .doNotDisrupt, .endsWork, .deadline:
+        case .doNotDisrupt, .endsWork, .deadline, .retries:
             "\(end), or to annotate its pods with \(StopCost.consentKey): \"true\""
         case .budget: "\(end), or to take its pods out of their PodDisruptionBudget"
         }

@@ -13,8 +13,8 @@ extension PlanWarning {
             message:
                 "with preemption: never, a team gets lent GPUs back only when the borrowers end; set preemption: enabled"
         )
-        return [preempts ? self.ofServices(outside: policy, in: snapshot) : never, self.ofModels(in: snapshot)]
-            .compactMap(\.self)
+        let mixed: PlanWarning? = policy.guaranteesByModel.isEmpty ? self.ofModels(in: snapshot) : nil
+        return [preempts ? self.ofServices(outside: policy, in: snapshot) : never, mixed].compactMap(\.self)
     }
 
     package static let serviceOutsideGuarantee: String = "ServiceOutsideGuarantee"
@@ -36,16 +36,13 @@ extension PlanWarning {
     }
 
     private static func ofModels(in snapshot: ClusterSnapshot) -> PlanWarning? {
-        // NVIDIA's label appends the way of sharing to the model.
         let models: Set<String> = Set(
-            Set(snapshot.nodes.flatMap(\.devicePools).compactMap(\.product)).map { product in
-                product.split { $0 == "-" || $0 == " " }.prefix { $0 != "MIG" && $0 != "SHARED" }.joined(separator: "-")
-            })
+            Set(snapshot.nodes.flatMap(\.devicePools).compactMap(\.product)).map(GPUModels.name(ofProduct:)))
         guard models.count > 1 else { return nil }
         return PlanWarning(
             code: "GuaranteesMixModels",
             message:
-                "queue.guarantees count \(AmountText.list(models.sorted())) alike; use Kueue's flavors to share each model"
+                "queue.guarantees count \(AmountText.list(models.sorted())) alike; give each namespace a number for each model, such as {H100: 16, L4: 8}"
         )
     }
 }

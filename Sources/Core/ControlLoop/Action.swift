@@ -34,6 +34,8 @@ public struct Action: Hashable, Sendable {
     public let kind: Kind
     /// True for the actions of `Output.evictionTrials`.
     package internal(set) var isDryRun = false
+    /// Whether an eviction is carried out by suspending the pod's Job, which the caller then resumes.
+    package internal(set) var suspendsJob = false
 
     public init(id: ActionID, kind: Kind) {
         self.id = id
@@ -81,7 +83,7 @@ public enum EvictionReason: Hashable, Sendable {
     case consolidated(NodeName)
     /// The pod's gang has members on that interrupted node, and is restarted as a whole.
     case gangMoves(PodGroupKey, from: NodeName)
-    /// The pod fits on another node, and this waiting gang can start once it is there.
+    /// The pod fits on another node, and this waiting gang or single pod can start once it is there.
     case moved(for: PodGroupKey)
     /// The pod's gang has not started within `health.startTimeoutSeconds`. The whole gang queues again.
     case notStarted(PodGroupKey)

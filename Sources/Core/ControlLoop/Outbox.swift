@@ -21,8 +21,9 @@ struct Outbox: Sendable {
 
     // MARK: Requests
 
-    mutating func ask(_ kind: Action.Kind, _ now: Instant) -> ActionID {
-        let action = Action(id: self.nextActionID(), kind: kind)
+    mutating func ask(_ kind: Action.Kind, suspendingJob: Bool = false, _ now: Instant) -> ActionID {
+        var action = Action(id: self.nextActionID(), kind: kind)
+        action.suspendsJob = suspendingJob
         self.podCalls[action.id] = (action, now)
         self.output.actions.append(action)
         return action.id

@@ -49,7 +49,8 @@ extension PlacementVerifier {
             if disruption.isForGuarantee, mayEnd, !pod.stopCost.hasConsent {
                 violations.append(Violation(.victimUntouchable, pod: pod.key))
             }
-            if pod.priority > lowest || pod.priority == lowest && !disruption.isForGuarantee {
+            if disruption.isForGuarantee ? pod.priority > lowest && pod.keepsPriorityInTakeBack : pod.priority >= lowest
+            {
                 violations.append(
                     Violation(.victimNotLower(priority: pod.priority, preemptor: lowest), pod: pod.key))
             }

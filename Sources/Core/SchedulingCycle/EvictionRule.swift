@@ -3,12 +3,16 @@ import SchedulingModel
 /// Which pods may be evicted or moved for a pending pod or gang. Preemption, reservations and fixes all ask this rule;
 /// the verifier has its own.
 ///
-/// It compares priorities. `EvictionCause` has the protections.
+/// It compares priorities and guarantees. `EvictionCause` has the protections.
 struct EvictionRule {
     /// Whether Berth may evict by itself. If not, a fix can still name the pods to evict by hand.
     let mayPreempt: Bool
-    /// Set if the workload takes back its guarantee. The victims must be borrowers, and may have its own priority.
+    /// Set if the victims must be borrowers: in a take-back, and in a search for the victims of a job that `sparesGuarantees`.
     var excess: ExcessLedger?
+    /// Empty without guarantees.
+    let owner: String
+    /// Whether the workload is a job, which evicts no guaranteed work of other teams.
+    let sparesGuarantees: Bool
     /// The most expensive stop that a fix may propose.
     private var dearestStop = StopCost.Kind.ends
     private let lowestPriority: Int32
@@ -21,6 +25,9 @@ struct EvictionRule {
         self.mayPreempt = pod.mayPreempt
         self.lowestPriority = pod.priority
         self.movablePriority = .max
+        let hasGuarantees: Bool = !rules.policy.guarantees.isEmpty
+        self.owner = hasGuarantees ? rules.policy.owner(of: pod) : ""
+        self.sparesGuarantees = hasGuarantees && !pod.outranksGuarantees
     }
 
     /// - Parameter members: The positions of the gang's pending members.
@@ -30,11 +37,29 @@ struct EvictionRule {
         self.mayPreempt = members.allSatisfy { pods[$0].mayPreempt }
         self.lowestPriority = priorities.min() ?? 0
         self.movablePriority = priorities.max() ?? 0
+        let first: Int? = rules.policy.guarantees.isEmpty ? nil : members.first
+        self.owner = first.map { rules.policy.owner(of: pods[$0]) } ?? ""
+        self.sparesGuarantees = first != nil && !members.contains { pods[$0].outranksGuarantees }
     }
 
-    /// Whether a victim may have this priority. It must be lower than that of every pending pod.
-    func outranks(_ priority: Int32) -> Bool {
-        priority < self.lowestPriority || priority == self.lowestPriority && self.excess != nil
+    var isTakeBack: Bool { self.excess?.purpose == .takeBack }
+
+    /// Whether a victim may have this priority. Except in a take-back, it must be lower than that of every pending pod.
+    func outranks(_ priority: Int32) -> Bool { priority < self.lowestPriority || self.isTakeBack }
+
+    /// Whether guarantees allow the eviction of these pods of one workload. A take-back ignores the priority of other teams' jobs.
+    func guaranteesAllow(evicting pods: @autoclosure () -> [PodState]) -> Bool {
+        guard let excess, case let pods = pods() else { return true }
+        return excess.covers(pods)
+            && !pods.contains {
+                $0.priority > self.lowestPriority
+                    && ($0.keepsPriorityInTakeBack || self.rules.policy.owner(of: $0) == self.owner)
+            }
+    }
+
+    /// Whether a guarantee protects the pod from the workload, or may do so later.
+    private func mayBeGuaranteed(_ pod: PodState) -> Bool {
+        self.sparesGuarantees && self.rules.policy.mayGuarantee(pod, against: self.owner)
     }
 
     /// Whether the pod may be evicted now, for any workload of a higher priority.
@@ -46,12 +71,16 @@ struct EvictionRule {
     /// Whether a fix may propose to evict the pod. A terminating pod needs no protection.
     func mayEvict(_ pod: PodState) -> Bool {
         self.outranks(pod.priority)
-            && (pod.isTerminating || pod.victimKind <= self.dearestStop && Self.isPossibleVictim(pod, self.rules))
+            && (pod.isTerminating
+                || pod.victimKind <= self.dearestStop && Self.isPossibleVictim(pod, self.rules)
+                    && !self.mayBeGuaranteed(pod))
     }
 
     /// Whether Berth can evict the pod at any time from now on or, if it is pending, after it has got a node.
     func mayEvictAtAnyTime(_ pod: PodState, under budgets: [DisruptionBudget]) -> Bool {
-        guard self.mayPreempt, self.outranks(pod.priority), !pod.isTerminating else { return false }
+        guard self.mayPreempt, self.outranks(pod.priority), !pod.isTerminating, !self.mayBeGuaranteed(pod) else {
+            return false
+        }
         let isYoung = pod.node == nil ? self.rules.policy.minRunSeconds > 0 : self.rules.isYoung(pod)
         return EvictionCause.preemption.protection(of: pod, isYoung: isYoung) == nil
             && !budgets.contains { $0.covers(pod) }

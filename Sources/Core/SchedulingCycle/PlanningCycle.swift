@@ -70,7 +70,9 @@ struct PlanningCycle {
         var before: Int
         repeat {
             before = self.placedPods.count
-            let waiting = queue.takeRound().flatMap { self.placed($0.units, priority: $0.priority) }
+            let tiers = queue.takeRound()
+            var borrowers: DeferredBorrowers = self.deferredBorrowers(among: tiers.map(\.units))
+            let waiting = tiers.flatMap { self.placed($0.units, priority: $0.priority, &borrowers) }
             self.reservations.endRound()
             if !waiting.isEmpty { queue.requeue(self.worthAnotherTry(waiting)) }
         } while self.placedPods.count > before && !queue.isEmpty
@@ -92,16 +94,27 @@ struct PlanningCycle {
         return again
     }
 
-    /// Tries each unit of one priority once. Returns those that found no node.
-    private mutating func placed(_ units: ArraySlice<DemandUnit>, priority: Int) -> [DemandUnit] {
+    /// Tries each unit of one priority once, or defers it. Returns the tried ones that found no node.
+    private mutating func placed(
+        _ units: ArraySlice<DemandUnit>, priority: Int, _ borrowers: inout DeferredBorrowers
+    ) -> [DemandUnit] {
         self.reservations.reserve(ahead: priority, in: &self.state)
         self.extraMembers.removeAll()
         self.reserveForStandIns(downTo: priority)
         var units: ArraySlice<DemandUnit> = units
         let withheld: [DemandUnit] = self.takeWithheld(from: &units)
-        units = self.servingGuarantees(self.replacingStandIns(by: self.takingBoughtNodes(self.followingMoves(units))))
+        units = self.replacingStandIns(by: self.takingBoughtNodes(self.followingMoves(units)))
+        units = self.servingGuarantees(units, aheadOf: borrowers.units)
         for unit in withheld { self.keepRealReservation(of: unit) { $0 != .priority } }
         defer { for unit in withheld { self.keepRealReservation(of: unit) { $0 == .priority } } }
+        let tiers = borrowers.admit(units, priority: priority) { !$0.ticket.outranksGuarantees && !self.isForeign($0) }
+        return tiers.flatMap { tier in
+            if tiers.count > 1 { self.extraMembers.removeAll() }
+            return self.placedBeyondGuarantees(self.placingConfined(tier))
+        }
+    }
+
+    private mutating func placedBeyondGuarantees(_ units: ArraySlice<DemandUnit>) -> [DemandUnit] {
         if self.rules.reserves || self.rules.policy.order != .size { return self.placedInOrder(units) }
         let waiting = self.preempting(self.borrowing(self.packed(units)))
         self.explainReservedCapacity(to: waiting)
@@ -220,7 +233,7 @@ struct PlanningCycle {
         plan.spreadGangs = self.spreadGangs()
         plan.deferredPreemptors = self.preemption.deferredPods.map { self.snapshot.pods[$0].key }
         if !self.rules.policy.guarantees.isEmpty {
-            plan.shares = OwnerShares(self.rules.policy, of: self.snapshot.pods).all
+            plan.shares = self.reportedShares()
             plan.owedOwners = self.guarantees.owedOwners
         }
         self.explainer.markClaimFixes(after: self.state)
@@ -240,7 +253,7 @@ struct PlanningCycle {
     }
 
     /// In the order of the decisions.
-    func assignments(_ ranks: inout MemberRanks) -> [Assignment] {
+    mutating func assignments(_ ranks: inout MemberRanks) -> [Assignment] {
         var assignments = self.placedPods.map { self.assignment(of: $0, rank: ranks.rank(of: $0, in: self.snapshot)) }
         self.markBorrowers(among: &assignments)
         return assignments

@@ -38,7 +38,7 @@ public struct Disruption: Hashable, Sendable {
     public var pods: [PodKey]
     /// The highest priority among the victims.
     public var priority: Int32
-    /// Whether the victims' owner is above its guarantee, and the preemptor within its own. They may then have its priority.
+    /// Whether the victims' owner is above its guarantee, and the preemptor within its own. They may then have any priority.
     package var isForGuarantee = false
 
     public init(kind: Kind, group: PodGroupKey? = nil, pods: [PodKey], priority: Int32) {

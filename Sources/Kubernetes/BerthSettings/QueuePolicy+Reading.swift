@@ -34,12 +34,21 @@ extension QueuePolicy {
 
     private mutating func readGuarantees(_ fields: ObjectReader) {
         guard let guarantees = fields.object("guarantees") else { return }
-        for (namespace, _) in guarantees.value.members {
-            // YAML reads `{vision:16}` as one key without a value.
-            if !guarantees.has(namespace) {
-                guarantees.report(namespace, expected: "a number of GPUs, after a colon and a space")
+        func namesModels(_ value: JSONValue) -> Bool { value.members.contains { _ in true } }
+        let isByModel: Bool = guarantees.value.members.contains { namesModels($0.value) }
+        for (namespace, value) in guarantees.value.members {
+            guard isByModel else {
+                self.guarantees[namespace] = Self.gpuCount(namespace, in: guarantees)
+                continue
             }
-            self.guarantees[namespace] = guarantees.integer(namespace, in: 0...10_000_000).map(Int.init)
+            guard namesModels(value), let models = guarantees.object(namespace) else {
+                guarantees.report(namespace, expected: "a number for each GPU model, as other namespaces have")
+                continue
+            }
+            for (model, _) in value.members {
+                guard let count = Self.gpuCount(model, in: models) else { continue }
+                self.guarantee(count, of: model.uppercased(), to: namespace)
+            }
         }
         guard !self.guarantees.isEmpty else { return }
         if self.ownerLabel.take() != nil {
@@ -47,5 +56,11 @@ extension QueuePolicy {
         }
         if self.order != .fair { fields.report("order", expected: "fair, which guarantees need") }
         self.order = .fair
+    }
+
+    private static func gpuCount(_ key: String, in fields: ObjectReader) -> Int? {
+        // YAML reads `{vision:16}` as one key without a value.
+        if !fields.has(key) { fields.report(key, expected: "a number of GPUs, after a colon and a space") }
+        return fields.integer(key, in: 0...10_000_000).map(Int.init)
     }
 }

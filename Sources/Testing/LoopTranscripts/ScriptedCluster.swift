@@ -71,6 +71,7 @@ struct ScriptedCluster: LoopWorld {
             let name = try line.name()
             var node = SamplePool.node(name)
             node.labels["kubernetes.io/hostname"] = name
+            if let model = try line.value("model") { node.devicePools[0].product = "NVIDIA-\(model)" }
             self.put(node)
             guard line.flag("bought") else { return }
             let machine = ListedMachine(id: MachineID(name), offering: SamplePool.spot, token: "old-\(name)")
@@ -154,6 +155,10 @@ struct ScriptedCluster: LoopWorld {
             state.replica = Replica(service: service, isReady: state.node != nil)
         }
         if line.flag("repeats") { state.stopCost = StopCost(.noCheckpoints) }
+        if let count = try line.integer("retries") {
+            state.jobRetries = JobRetries(job: state.controller.name, evictionsLeft: count)
+        }
+        if line.flag("suspends") { state.stopCost.suspension = state.group == nil ? .ofOnePod : .ofGang }
         if line.flag("bare") { state.stopCost = StopCost(.noController) }
         (state.refusesDisruption, state.stopCost.hasConsent) = (line.flag("protected"), line.flag("consents"))
         if let queued = try line.integer("queued") { state.runTime.queuedSeconds = self.wallSeconds - Int64(queued) }
@@ -201,7 +206,13 @@ struct ScriptedCluster: LoopWorld {
         configuration.health.maxSpares = try line.integer("max-spares")
         if line.flag("moves") { configuration.planner.queue.moves = .enabled }
         configuration.planner.queue.minRunSeconds = Int64(try line.integer("min-run") ?? 0)
-        for team in ["a", "b", "c"] { configuration.planner.queue.guarantees[team] = try line.integer(team) }
+        for team in ["a", "b", "c"] {
+            configuration.planner.queue.guarantees[team] = try line.integer(team)
+            for model in ["H100", "L4"] {
+                guard let count = try line.integer("\(team)-\(model)") else { continue }
+                configuration.planner.queue.guarantee(count, of: model, to: team)
+            }
+        }
         configuration.planner.queue.ownerLabel = "team"
         configuration.tokenPrefix = "p\(self.startCount)"
         self.loop = ControlLoop(configuration: configuration)
@@ -298,7 +309,8 @@ struct ScriptedCluster: LoopWorld {
             if pod.mechanism == .gate { pod.isPinnedByUs = true }
             self.put(pod)
         case .evict(_, let reason):
-            self.note("evict \(pod.state.key.name): \(String(describing: reason).prefix { $0 != "(" })")
+            let verb: String = action.suspendsJob ? "suspend the Job of" : "evict"
+            self.note("\(verb) \(pod.state.key.name): \(String(describing: reason).prefix { $0 != "(" })")
             self.remove(pod.state.key)
         case .nominate(_, let node):
             self.note("nominate \(pod.state.key.name) to \(node?.rawValue ?? "no node")")

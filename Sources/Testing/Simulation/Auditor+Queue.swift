@@ -9,7 +9,9 @@ extension Auditor {
 
     /// Reports a pod that is sent to capacity which is kept for another workload of its own priority. A gang may
     /// take what another one would use for members above its minimum.
-    mutating func checkStandIns(_ actions: [Action], in placements: PublishedPlan, atMillis now: Int64) {
+    mutating func checkStandIns(
+        _ actions: [Action], in placements: PublishedPlan, _ policy: QueuePolicy, atMillis now: Int64
+    ) {
         let snapshot = placements.snapshot
         for action in actions {
             guard case let target = action.target, let name = Self.destination(of: action, in: placements.plan),
@@ -38,7 +40,7 @@ extension Auditor {
                 if pod.group != nil, let gang = held.workload.gang, Self.lacksOnlyExtraMembers(gang, in: placements) {
                     continue
                 }
-                if held.cause == .newNodes, Self.mayPassPurchase(pod, in: placements) { continue }
+                if held.cause == .newNodes, Self.mayPassPurchase(pod, in: placements, policy) { continue }
                 self.report("\(target.key) takes the capacity of \(standIn.key) on \(node.name), at \(now)")
             }
         }
@@ -99,10 +101,12 @@ extension Auditor {
 
 extension Auditor {
     /// Whether the pod's service has no replica left, or its team stays within its guarantee.
-    fileprivate static func mayPassPurchase(_ pod: PodState, in placements: PublishedPlan) -> Bool {
+    fileprivate static func mayPassPurchase(
+        _ pod: PodState, in placements: PublishedPlan, _ policy: QueuePolicy
+    ) -> Bool {
         guard pod.replica?.loss != .last else { return true }
         let label: String = SimulatedWorkload.teamLabel
-        guard let guarantee = pod.labels[label].flatMap({ ChaosWorld.guarantees[$0] }) else { return false }
+        guard let guarantee = pod.labels[label].flatMap({ policy.guarantees[$0] }) else { return false }
         // A service fills the guarantee before jobs do. Most simulated jobs never end, so their run time does not tell.
         func isJob(_ pod: PodState) -> Bool {
             !pod.runTime.isService || [.resumes, .repeats].contains(pod.stopCost.kind) && !pod.refusesDisruption

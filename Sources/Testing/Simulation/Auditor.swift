@@ -70,7 +70,9 @@ struct Auditor {
         self.checkGuarantees(actions, of: replica, atMillis: now)
         self.checkHolds(actions, of: replica, atMillis: now)
         self.checkFaults(actions, of: replica, atMillis: now)
-        if let placements = replica.loop.placements { self.checkStandIns(actions, in: placements, atMillis: now) }
+        if let placements = replica.loop.placements {
+            self.checkStandIns(actions, in: placements, replica.loop.configuration.planner.queue, atMillis: now)
+        }
         for key in gangs.sorted() {
             guard let group = replica.view.groups[key] else { continue }
             let members = replica.view.pods.values.filter { $0.state.group == key }
@@ -155,7 +157,8 @@ struct Auditor {
                     "gang \(group.key) stands with \(placed) of at least \(group.minMember) members, and no plan says why"
             }
         }
-        return self.requestFinding(of: world) ?? self.unplaced(world) ?? self.capacityFinding(of: world)
+        return self.requestFinding(of: world) ?? self.unplaced(world) ?? self.unservedGuarantee(of: world)
+            ?? self.capacityFinding(of: world)
     }
 
     /// Whether the leader's plan gives a reason for every pending member.
@@ -196,10 +199,14 @@ struct Auditor {
     /// All pods of the cluster, for planning. A pod that is pinned to a full node, and whose deletion would make its
     /// Job fail, is marked invalid so that the planner does not place it elsewhere. So is a pod that may not borrow.
     func demand(in cluster: ObservedCluster, _ world: ChaosWorld) -> [PodState] {
-        let refused: Set<PodKey> = self.podsThatMayNotBorrow(in: cluster, world)
+        let refused: [PodKey: [NodeName]] = self.podsThatMayNotBorrow(in: cluster, world)
         return cluster.pods.map { pod in
             var state = pod.state
-            if refused.contains(state.key) { state.schedulingPhase = .invalid("above its owner's guarantee") }
+            if let nodes = refused[state.key] {
+                let names: LabelRequirement = LabelRequirement(key: "", .isIn(.init(nodes.map(\.rawValue))))
+                state.constraints.requiredNodeAffinity = NodeSelector([NodeSelectorTerm(fields: [names])])
+                if nodes.isEmpty { state.schedulingPhase = .invalid("above its owner's guarantee") }
+            }
             if state.node == nil, let pin = pod.pinnedNode, self.endsJob([state]) {
                 state.schedulingPhase = .invalid("pinned to \(pin)")
             }
@@ -222,9 +229,10 @@ struct Auditor {
                 return "the verifier refuses the last plan: \(workload.violations)"
             }
             let open = plan.preemptions.first { preemption in
-                !preemption.reservations.contains { reservation in
-                    world.replicas.contains { $0.loop.hasGivenUpEvicting(for: reservation.pod) }
-                }
+                !self.needsGuaranteedVictims(preemption, world)
+                    && !preemption.reservations.contains { reservation in
+                        world.replicas.contains { $0.loop.hasGivenUpEvicting(for: reservation.pod) }
+                    }
             }
             if let preemption = open, let pod = preemption.reservations.first?.pod {
                 return "\(pod) could get capacity by evicting \(preemption.victims) and still waits"

@@ -61,6 +61,8 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     case countsJobsFirst
     /// A take-back evicts replicas as if they had consented.
     case takesReplicasFirst
+    /// A job's higher priority counts before guarantees, like that of a service.
+    case ranksJobsAboveGuarantees
     /// A bought machine does not count between the registration of its node and its readiness.
     case forgetsJoiningNodes
     /// Berth buys its first machines without regard to the guarantees, and places pods with them.
@@ -106,6 +108,9 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
         if self == .takesReplicasFirst, pod.state.replica != nil {
             (pod.state.stopCost.hasConsent, pod.state.replica) = (true, nil)
         }
+        if self == .ranksJobsAboveGuarantees, pod.state.stopCost.ownCause == .noCheckpoints {
+            pod.state.stopCost.ownCause = .safeToEvict
+        }
         if self == .ignoresServices { pod.state.replica = nil }
         if self == .ignoresStopCosts { (pod.state.stopCost, pod.state.jobRetries) = (StopCost(.unstated), nil) }
         return pod
@@ -126,6 +131,7 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
         case .ignoresSuccessors, .keepsRestOfGang, .keepsRequests, .takesDevicesOfOthers, .forgetsPlanWhenAsked: break
         case .ignoresFaults, .hidesStalledGangs, .ignoresKubelets: break
         case .ignoresCrashes, .countsJobsFirst, .takesReplicasFirst, .forgetsJoiningNodes, .buysWithoutGuarantees: break
+        case .ranksJobsAboveGuarantees: break
         }
     }
 }

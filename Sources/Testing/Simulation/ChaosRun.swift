@@ -18,6 +18,8 @@ public struct ChaosOptions: Hashable, Sendable {
     package var hasNeighbour: Bool?
     /// Whether two teams with guarantees run jobs, services and notebooks. Nil: in three worlds of five.
     package var hasTeams: Bool?
+    /// Whether the teams' guarantees name two GPU models. Nil: in one world of five, unless `hasTeams` is set.
+    package var hasModels: Bool?
     /// Whether the other ranks of a running gang exit when one is lost, as real ones do.
     package var peersExit = true
     /// A limit in dollars for the pool beside Karpenter, in place of the one that the seed chooses.

@@ -20,7 +20,7 @@ extension ChaosWorld {
         if self.hasTeams {
             configuration.planner.queue.ownerLabel = SimulatedWorkload.teamLabel
             let areKnown: Bool = self.hasBooted || self.options.brokenRule != .buysWithoutGuarantees
-            configuration.planner.queue.guarantees = areKnown ? Self.guarantees : [:]
+            if areKnown { self.addGuarantees(to: &configuration.planner.queue) }
         }
         if self.options.hasEverything { configuration.planner.queue.moves = .enabled }
         configuration.health.repairs = self.health.repairs

@@ -49,7 +49,9 @@ extension ChaosWorld {
         guard let node = self.anyNode(), node.machine == nil else { return }
         self.count("node replaced under its name")
         self.store.remove(node.name)
-        self.hardware[node.name] = self.anyHardware()
+        var hardware: Hardware = self.anyHardware()
+        if self.hasModels { hardware.model = self.generator.pick(Self.models) }
+        self.hardware[node.name] = hardware
         self.heal(node.name)
     }
 
@@ -57,7 +59,8 @@ extension ChaosWorld {
         guard var node = self.anyNode(), let pool = node.devicePools.first else { return }
         self.count("devices lost")
         let left = Hardware(
-            devices: self.generator.int(in: 0...pool.deviceCount - 1), slotsPerDevice: pool.slotsPerDevice)
+            devices: self.generator.int(in: 0...pool.deviceCount - 1), slotsPerDevice: pool.slotsPerDevice,
+            model: pool.product)
         self.note("\(node.name) has \(left.devices) devices left")
         let shrunk = NodeState.simulated(node.name.rawValue, left, rack: nil)
         node.allocatable = shrunk.allocatable

@@ -84,6 +84,7 @@ struct ChaosWorld {
     /// Whether controllers create the leaders of some gangs first.
     let hasLateMembers: Bool
     let hasTeams: Bool
+    let hasModels: Bool
     /// Whether plans have fixes and bounds. These are slow, and only advice.
     let searchesFixes: Bool
     var memories: RecordsInMemory = RecordsInMemory()
@@ -144,6 +145,7 @@ struct ChaosWorld {
         self.kubelets = KubeletFaults(seed: seed, occur: options.hasFailingKubelets ?? (seed % 19 == 18))
         self.hasStreams = options.hasStreams ?? (hasEverything || seed % 11 == 10)
         self.hasTeams = options.hasTeams ?? (seed % 5 < 3)
+        self.hasModels = options.hasModels ?? (options.hasTeams == nil && seed % 5 == 0)
         self.hasLateMembers = hasEverything || seed % 8 == 5
         self.nodesStartInParts = seed % 4 == 3
         self.searchesFixes = seed % 10 == 9
@@ -301,7 +303,8 @@ struct ChaosWorld {
             self.options.deviceClaims ?? self.generator.once(in: 3)
             ? self.generator.pick(DeviceAllocator.allCases) : nil
         for index in 0..<nodeCount {
-            let hardware = self.anyHardware()
+            var hardware = self.anyHardware()
+            if self.hasModels { hardware.model = Self.models[index % 2] }
             let node = NodeState.simulated("n\(index)", hardware, rack: "r\(index % 2)")
             self.hardware[node.name] = hardware
             self.store.put(node)

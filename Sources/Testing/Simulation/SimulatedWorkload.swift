@@ -112,6 +112,7 @@ struct SimulatedWorkload {
             deviceRequests: self.devicesPerPod > 0 ? [devices] : [],
             group: self.group)
         pod.labels[Self.teamLabel] = self.team
+        if self.team != nil, self.mechanism == .scheduler { pod.succession = .placedByOthers }
         pod.refusesDisruption = self.refusesDisruption
         pod.stopCost = self.stopCost
         pod.runTime = RunTime(
@@ -135,6 +136,8 @@ struct Hardware {
     var slotsPerDevice = 1
     /// Whether pods claim the devices through DRA instead of a device plugin.
     var isClaimed = false
+    /// The product of the device plugin's devices.
+    var model: String?
 
     static func any(_ generator: inout SeededGenerator) -> Hardware {
         Hardware(devices: generator.pick([2, 4, 8, 8]), slotsPerDevice: generator.once(in: 5) ? 4 : 1)
@@ -147,7 +150,7 @@ struct Hardware {
         return DevicePool(
             resource: self.resource,
             kind: isShared ? .shared(slotsPerDevice: self.slotsPerDevice, isolation: .timeSlicing) : .exclusive,
-            deviceCount: self.devices, chooser: isShared ? .pluginDistributed : .planner)
+            product: self.model, deviceCount: self.devices, chooser: isShared ? .pluginDistributed : .planner)
     }
 }
 

@@ -44,11 +44,11 @@ function teamColumns(page, past, period) {
     const team = page.colouredTeams.find(team => team.name === name);
     return team ? `team-${team.colour}` : 'used';
   };
-  const use = team => [
-    decimal(team.gpus),
+  const totals = team => [
     team.guaranteedGPUs ? below(`of ${number(team.guaranteedGPUs)}`, 'narrow') : null,
     team.borrowedGPUs ? below(`${decimal(team.borrowedGPUs)} borrowed`, 'wide') : null,
   ];
+  const use = team => [decimal(team.gpus), ...(team.models?.map(model => below(model)) ?? totals(team))];
   const waiting = team => [element('span', { class: 'needs' }, number(team.waitingGPUs)), below(count(team.waitingPods, 'pod'), 'wide')];
   const spent = team => [past.usd ? money(team.pastUSD) : null, below(`${decimal(team.pastGPUHours)} GPU-hours`, past.usd ? 'wide' : null)];
   return [

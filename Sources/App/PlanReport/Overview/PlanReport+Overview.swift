@@ -80,7 +80,7 @@ extension PlanReport {
             teams[owner, default: TeamLine()].waitingPodCount += 1
             teams[owner, default: TeamLine()].waitingGPUs += Double(gpuCount)
         }
-        for share in self.plan.shares { teams[share.owner, default: TeamLine()].share = share }
+        for share in self.plan.shares { teams[share.owner, default: TeamLine()].shares.append(share) }
         for (owner, past) in self.operations?.past?.teams ?? [:] { teams[owner, default: TeamLine()].past = past }
         return teams.sorted { $0.key < $1.key }.map { $0.value.value(named: $0.key) }
     }
@@ -91,18 +91,20 @@ private struct TeamLine {
     var usdPerHour = 0.0
     var waitingPodCount = 0
     var waitingGPUs = 0.0
-    var share: GuaranteedShare?
+    var shares: [GuaranteedShare] = []
     var past = PastUse.Team()
 
     func value(named name: String) -> ReportValue {
-        let guaranteed = Double(self.share?.guaranteed ?? 0) / 1000
-        let borrowed = Double(self.share?.borrowed ?? 0) / 1000
-        return .object([
-            .init("name", .string(name)), .init("gpus", .rounded(self.gpus)),
-            .init("usdPerHour", .rounded(self.usdPerHour)), .init("guaranteedGPUs", .rounded(guaranteed)),
-            .init("borrowedGPUs", .rounded(borrowed)), .init("waitingPods", .integer(self.waitingPodCount)),
-            .init("waitingGPUs", .rounded(self.waitingGPUs)), .init("pastGPUHours", .rounded(self.past.gpuHours)),
-            .init("pastUSD", .rounded(self.past.usd)),
-        ])
+        let guaranteed = Double(self.shares.reduce(0) { $0 + $1.guaranteed }) / 1000
+        let borrowed = Double(self.shares.reduce(0) { $0 + $1.borrowed }) / 1000
+        let models: [String] = self.shares.filter { $0.model != nil }.map(PlanReport.amounts(of:))
+        return .object(
+            [
+                .init("name", .string(name)), .init("gpus", .rounded(self.gpus)),
+                .init("usdPerHour", .rounded(self.usdPerHour)), .init("guaranteedGPUs", .rounded(guaranteed)),
+                .init("borrowedGPUs", .rounded(borrowed)), .init("waitingPods", .integer(self.waitingPodCount)),
+                .init("waitingGPUs", .rounded(self.waitingGPUs)), .init("pastGPUHours", .rounded(self.past.gpuHours)),
+                .init("pastUSD", .rounded(self.past.usd)),
+            ] + (models.isEmpty ? [] : [ReportValue.Member("models", .strings(models))]))
     }
 }

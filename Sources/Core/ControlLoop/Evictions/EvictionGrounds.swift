@@ -26,13 +26,15 @@ struct EvictionGrounds {
         }
     }
 
-    /// Leaves out the take-backs that the released and bound pods do not justify yet. A later plan proposes them again.
+    /// Leaves out the evictions of borrowers that the released and bound pods do not justify yet. A later plan proposes them again.
     func due(among preemptions: [Preemption]) -> [Preemption] {
         var chosen: Set<PodKey> = []
         return preemptions.filter { preemption in
+            let victims: Set<PodKey> = Set(preemption.victims)
             let isDue: Bool =
-                preemption.disruptions.first?.isForGuarantee != true
-                || self.areBorrowers(Set(preemption.victims), after: chosen)
+                preemption.disruptions.first?.isForGuarantee == true
+                ? self.areBorrowers(victims, for: .takeBack, after: chosen)
+                : self.sparesGuarantees(evicting: victims, for: preemption.reservations.map(\.pod), after: chosen)
             if isDue { chosen.formUnion(preemption.victims) }
             return isDue
         }
@@ -46,16 +48,13 @@ struct EvictionGrounds {
         case .gangIncomplete(let gang), .gangBroken(let gang):
             return self.view.boundMembers(of: gang).isEmpty || self.view.hasLostMinimum(gang)
         case .notStarted(let gang): return self.view.boundMembers(of: gang).contains { $0.stall?.isBeforeStart == true }
-        case .preempted(let holder), .overran(let holder):
-            // Berth does not keep the nominations of single pods that kube-scheduler places.
-            return self.holds.nominations[holder] != nil
-                || self.view.pods[holder].map {
-                    $0.mechanism == .scheduler && $0.state.group == nil && self.view.place(of: $0) == nil
-                } == true
+        case .preempted(let holder):
+            return self.awaitsVictims(holder)
+                && self.sparesGuarantees(evicting: self.victims(keys, of: reason), for: [holder])
+        case .overran(let holder): return self.awaitsVictims(holder)
         case .aboveGuarantee(let holder):
-            // A failed call is repeated for one pod, but all victims count.
-            let victims: Set<PodKey> = Set(self.view.decisions.evictions.filter { $0.value == reason }.keys).union(keys)
-            return self.holds.nominations[holder] != nil && self.areBorrowers(victims)
+            return self.holds.nominations[holder] != nil
+                && self.areBorrowers(self.victims(keys, of: reason), for: .takeBack)
         case .leavesSpot, .moved, .consolidated, .replaced:
             return self.moves.isWanted(reason, of: keys.compactMap { self.view.pods[$0]?.state }, self.holds, self.view)
         case .interrupted(let node), .gangMoves(_, let node):
@@ -63,11 +62,44 @@ struct EvictionGrounds {
         }
     }
 
+    private func awaitsVictims(_ holder: PodKey) -> Bool {
+        // Berth does not keep the nominations of single pods that kube-scheduler places.
+        self.holds.nominations[holder] != nil
+            || self.view.pods[holder].map {
+                $0.mechanism == .scheduler && $0.state.group == nil && self.view.place(of: $0) == nil
+            } == true
+    }
+
+    /// A failed call is repeated for one pod, but all victims count.
+    private func victims(_ keys: [PodKey], of reason: EvictionReason) -> Set<PodKey> {
+        Set(self.view.decisions.evictions.filter { $0.value == reason }.keys).union(keys)
+    }
+
+    /// Whether a preemption is for a service, or evicts only the preemptor's own team and borrowers.
+    private func sparesGuarantees(
+        evicting victims: @autoclosure () -> Set<PodKey>, for preemptors: [PodKey], after earlier: Set<PodKey> = []
+    ) -> Bool {
+        let policy: QueuePolicy = self.view.configuration.planner.queue
+        guard !policy.guarantees.isEmpty, let first = preemptors.first.flatMap({ self.view.pods[$0] }) else {
+            return true
+        }
+        let members: [ObservedPod] = self.view.gangs.gang(of: first.state).map(self.view.stayingMembers) ?? [first]
+        let foreign: Set<PodKey> = self.view.foreignPods
+        guard !members.contains(where: { $0.state.outranksGuarantees || foreign.contains($0.state.key) }) else {
+            return true
+        }
+        let (team, victims) = (policy.owner(of: first.state), victims())
+        return !victims.contains { self.view.pods[$0].map { policy.mayGuarantee($0.state, against: team) } ?? false }
+            || self.areBorrowers(victims, for: .preemption(by: team), after: earlier)
+    }
+
     /// Whether the pods' owners certainly borrow enough to lose them all. Other work may have ended since the plan.
     ///
     /// - Parameter earlier: The victims of other evictions that are about to begin.
     /// - Complexity: O(pods).
-    private func areBorrowers(_ victims: Set<PodKey>, after earlier: Set<PodKey> = []) -> Bool {
+    private func areBorrowers(
+        _ victims: Set<PodKey>, for purpose: ExcessLedger.Purpose, after earlier: Set<PodKey> = []
+    ) -> Bool {
         let policy: QueuePolicy = self.view.configuration.planner.queue
         let owners: Set<String> = Set(victims.compactMap { self.view.pods[$0].map { policy.owner(of: $0.state) } })
         let holders: [PodState] = self.view.pods.values.compactMap { pod in
@@ -76,15 +108,19 @@ struct EvictionGrounds {
                 pod.state.node != nil || self.view.holdsPinnedNode(pod, self.view.now),
                 !pod.state.isTerminating, !earlier.contains(key)
             else { return nil }
+            var state: PodState = pod.state
+            if state.node == nil, let pinned = pod.pinnedNode { state.schedulingPhase = .bound(pinned) }
             switch self.view.decisions[key]?.kind {
-            case nil: return pod.state
+            case nil: return state
             case .evict(.aboveGuarantee):
-                return victims.contains(key) || self.evictions.awaitsCall(key) ? pod.state : nil
+                return victims.contains(key) || purpose == .takeBack && self.evictions.awaitsCall(key) ? state : nil
+            case .evict(.preempted): return victims.contains(key) ? state : nil
             case .evict, .place, .gone: return nil
             }
         }
         return !holders.isEmpty
             && ExcessLedger.allows(
-                evicting: victims, among: holders, self.view.gangs, budgets: self.view.budgets, policy)
+                evicting: victims, for: purpose, among: holders, self.view.gangs, budgets: self.view.budgets,
+                GPUModels(policy, nodes: self.view.nodes.values), policy)
     }
 }

@@ -4,7 +4,7 @@ import SchedulingModel
 ///
 /// 1. `begin` checks the protections. From then on, plans count the pods as leaving.
 /// 2. Replicas that are moved wait for their turn.
-/// 3. Several pods are tried as dry runs. One refusal ends the eviction of all. So does the refusal for a
+/// 3. Several pods are tried as dry runs, and so is one whose Job is suspended, because that passes its budgets. One refusal ends the eviction of all. So does the refusal for a
 ///    member of their gang that is being evicted for another reason, because that member would be left behind.
 /// 4. A job that is moved gets a checkpoint notice, and a service that a take-back would stop gets an hour's warning.
 ///    The dry runs are repeated after it.
@@ -136,7 +136,7 @@ struct Evictions: Sendable {
                     || pod.stopCost.kind != .serves && pod.node.map(view.scaleDowns.isReplaced) == true
             }
         let tried = view.extend(eviction, byGangMembersIn: leaving)
-        let dryRuns = tried.count > 1 || needsNotice ? Self.dryRuns(of: tried, view) : [:]
+        let dryRuns = Self.needsDryRuns(tried, view) || needsNotice ? Self.dryRuns(of: tried, view) : [:]
         guard
             needsNotice || !dryRuns.isEmpty || !view.lastReplicas(takenBackBy: eviction, besides: leaving).isEmpty
                 || isInDoubt
@@ -182,7 +182,7 @@ struct Evictions: Sendable {
         }
         if eviction.waitEnd.take() != nil {
             let tried = view.extend(eviction.pods, byGangMembersIn: view.decisions.evictions)
-            if tried.count > 1 { eviction.dryRuns = Self.dryRuns(of: tried, view) }
+            if Self.needsDryRuns(tried, view) { eviction.dryRuns = Self.dryRuns(of: tried, view) }
         }
         self.prepared[number] = eviction.dryRuns.isEmpty ? nil : eviction
         return eviction.dryRuns.isEmpty ? self.call(eviction.pods, view) : []
@@ -319,9 +319,7 @@ struct Evictions: Sendable {
         let gang = self.numberByPod[key].flatMap { self.called[$0] }
         let rest = gang?.pods.filter { view.decisions.evictions[$0.key] != nil } ?? [key: reason]
         if let gang, gang.hasLostMember, view.now < gang.end, !view.gangRuns(of: pod.state, keeping: rest) {
-            let hasConsent: Bool = cause == .guarantee && pod.state.stopCost.hasConsent
-            let sparesJob: Bool = cause.respects.contains(.retries) && !hasConsent
-            return sparesJob && self.mayFailJob(pod.state, among: rest, view) ? .later : .now
+            return cause.countsRetries(of: pod.state) && self.mayFailJob(pod.state, among: rest, view) ? .later : .now
         }
         if isWanted, cause == .reclaimedNode { return .now }
         if isWanted, Self.isStillAllowed(rest, view) { return self.isInDoubt(rest, view) ? .later : .now }
@@ -372,6 +370,11 @@ struct Evictions: Sendable {
             || !JobLosses(leaving: ended).endedJobs(byEvicting: peers).isEmpty
     }
 
+    private static func needsDryRuns(_ eviction: Eviction, _ view: ClusterView) -> Bool {
+        eviction.count > 1
+            || eviction.contains { key, reason in view.pods[key].map { reason.suspendsJob(of: $0.state) } ?? false }
+    }
+
     private static func dryRuns(of eviction: Eviction, _ view: ClusterView) -> [PodKey: RetryState] {
         guard view.configuration.triesEvictions else { return [:] }
         return eviction.filter { view.pods[$0.key]?.standInOwner == nil }.mapValues { _ in RetryState() }
@@ -385,6 +388,10 @@ struct Evictions: Sendable {
 }
 
 extension EvictionReason {
+    func suspendsJob(of pod: PodState) -> Bool {
+        if case .aboveGuarantee = self { pod.isSuspendedForTakeBack } else { false }
+    }
+
     /// Whether `Evictions` gives the checkpoint notice.
     fileprivate var needsNotice: Bool {
         switch self {

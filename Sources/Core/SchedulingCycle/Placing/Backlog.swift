@@ -157,12 +157,16 @@ struct Backlog: Sendable {
         return taken
     }
 
-    /// Removes and returns the oldest workloads of each form that may evict borrowers now.
+    /// Removes and returns the oldest workloads of each form that may be within their guarantees. They go before borrowers
+    /// of any priority, or evict them.
     mutating func takeGuaranteed(_ shares: OwnerShares, _ rules: QueueRules) -> [Workload] {
         guard !rules.policy.guarantees.isEmpty else { return [] }
-        let taken = self.queues.values.flatMap { queue in
+        // What an owner borrows of one model does not count against its guarantee for another.
+        let shares: OwnerShares = rules.policy.guaranteesByModel.isEmpty ? shares : OwnerShares(rules.policy)
+        let top: Int32? = self.queues.keys.map(\.priority).max()
+        let taken = self.queues.flatMap { form, queue in
             zip(1...Self.candidateLimit, queue.byAge).prefix { count, entry in
-                rules.reclaimSeconds(of: entry.ticket) ?? .max <= rules.now
+                (form.priority != top || rules.reclaimSeconds(of: entry.ticket) ?? .max <= rules.now)
                     && shares.guarantees(
                         count * entry.ticket.thousandths, to: entry.ticket.owner,
                         beforeJobs: entry.ticket.goesBeforeJobs)

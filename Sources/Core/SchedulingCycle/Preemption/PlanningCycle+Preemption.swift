@@ -3,6 +3,14 @@ import SchedulingModel
 
 /// The evictions that one plan has decided so far.
 struct PreemptionRecord {
+    /// What decides whether a single pod finds victims.
+    struct Search: Hashable {
+        let pod: RefusalKey
+        /// Set if the pod spares the guarantees of other teams.
+        let team: String?
+        let nodes: NodeBitset?
+    }
+
     var hasVictims = false
     /// See `Plan.deferredPreemptors`.
     var deferredPods: [Int] = []
@@ -16,7 +24,7 @@ struct PreemptionRecord {
     /// Single pods for which no victims were found; identical pods share a key. The value is the fix that would help if
     /// disruption budgets allowed its evictions. Entries stay valid for the whole cycle, because free capacity only
     /// shrinks.
-    var hopeless: [RefusalKey: Fix?] = [:]
+    var hopeless: [Search: Fix?] = [:]
     /// The lowest priority among pods that may be evicted. Nil if there are none.
     lazy var lowestPriority = self.snapshot.pods.lazy.filter(\.isEvictable).map(\.priority).min()
     /// How many more pods or gangs that cannot preempt may be checked for whether they fit once the terminating pods
@@ -39,21 +47,22 @@ struct PreemptionRecord {
 extension PlanningCycle {
     /// Reserves capacity for units that wait for pods to terminate, and finds victims for units that may preempt.
     ///
+    /// - Parameter nodes: Those that the units may use; nil for all.
     /// - Returns: The units for which no capacity is reserved.
-    mutating func preempting(_ units: [DemandUnit]) -> [DemandUnit] {
+    mutating func preempting(_ units: [DemandUnit], on nodes: NodeBitset? = nil) -> [DemandUnit] {
         guard self.configuration.preempts else { return units }
         return units.filter { unit in
             // Most of a backlog outranks no pod, and has none to wait for.
             if !self.reservations.hasLeavingPods, unit.priority <= Int(self.preemption.lowestPriority ?? .max) {
                 return true
             }
-            guard case .group = unit.subject else { return !self.reserveRoom(for: unit) }
+            guard case .group = unit.subject else { return !self.reserveRoom(for: unit, on: nodes) }
             // Every part is tried, also after one has got its capacity.
-            return unit.independentParts(in: self.state).count { self.reserveRoom(for: $0) } == 0
+            return unit.independentParts(in: self.state).count { self.reserveRoom(for: $0, on: nodes) } == 0
         }
     }
 
-    private mutating func reserveRoom(for unit: DemandUnit) -> Bool {
+    private mutating func reserveRoom(for unit: DemandUnit, on nodes: NodeBitset?) -> Bool {
         let pods = unit.pods.filter { self.state.node(of: $0) == nil }
         guard !pods.isEmpty else { return false }
         let isNominated = pods.contains { self.snapshot.pods[$0].nominatedNode != nil }
@@ -66,7 +75,8 @@ extension PlanningCycle {
         guard isNominated && self.reservations.hasLeavingPods || mayEvict || self.reservations.hasTerminatingPods else {
             return false
         }
-        let key = RefusalKey(pods[0], &self.state)
+        let team: String? = rule.sparesGuarantees && !self.isForeign(unit) ? rule.owner : nil
+        let key = PreemptionRecord.Search(pod: RefusalKey(pods[0], &self.state), team: team, nodes: nodes)
         if !isNominated, case .pod = unit.subject, let fix = self.preemption.hopeless[key] {
             if let fix { self.explainer.setFix(fix, of: pods) }
             return false
@@ -76,12 +86,16 @@ extension PlanningCycle {
             self.preemptionLimitReached = true
             return false
         }
-        guard !self.isAlreadySatisfied(unit) else { return false }
+        guard !self.isAlreadySatisfied(unit, on: nodes) else { return false }
 
         // A preemptor comes here in every cycle until its victims are gone. It must not start a search each time.
-        let fits = self.reservations.looking(at: &self.state) { PreemptionSearch.fits(unit.subject, on: &$0) }
+        let fits = self.reservations.looking(at: &self.state) {
+            PreemptionSearch.fits(unit.subject, on: &$0, among: nodes)
+        }
         if fits, mayEvict { self.preemption.steps.spend(1, on: unit.subject) }
-        let search = mayEvict && !fits ? self.search(for: unit.subject, under: rule) : nil
+        let search =
+            mayEvict && !fits
+            ? self.search(for: unit.subject, on: nodes, under: self.sparingGuarantees(rule, unit)) : nil
         guard let victims = fits ? [] : search.flatMap({ self.victims($0) }) else {
             let forbidden = search.flatMap { self.forbiddenEvictions($0) }
             if let forbidden { self.explainer.setFix(forbidden, of: pods) }
@@ -89,14 +103,15 @@ extension PlanningCycle {
             return false
         }
         guard !victims.isEmpty || isNominated || self.preemption.hasVictims else {
-            self.reservations.notePatient(unit.subject, pods: pods)
+            // The reservation would not keep to these nodes.
+            if nodes == nil { self.reservations.notePatient(unit.subject, pods: pods) }
             return false
         }
         guard !self.waitsForPurchase(unit, sparing: victims) else {
             self.preemption.deferredPods += pods
             return false
         }
-        self.preempt(victims, for: unit)
+        self.preempt(victims, for: unit, on: nodes)
         return true
     }
 
@@ -109,12 +124,15 @@ extension PlanningCycle {
             }
     }
 
-    mutating func search(for subject: DemandUnit.Subject, under rule: EvictionRule) -> PreemptionSearch {
+    mutating func search(
+        for subject: DemandUnit.Subject, on nodes: NodeBitset?, under rule: EvictionRule
+    ) -> PreemptionSearch {
         if case .pod = subject, self.preemption.bounds == nil {
             self.preemption.bounds = self.memory.victimBounds.ranks(in: self.state, atSeconds: self.rules.now)
         }
         return PreemptionSearch(
-            subject: subject, victims: self.candidates(), bounds: self.preemption.bounds ?? [], rule: rule,
+            subject: subject, nodes: nodes, victims: self.candidates(), bounds: self.preemption.bounds ?? [],
+            rule: rule,
             ledger: self.preemption.ledger,
             stepLimit: max(1, self.preemption.steps.allowance(for: subject)))
     }
@@ -153,11 +171,13 @@ extension PlanningCycle {
     }
 
     /// Records the evictions, and reserves the capacity that they free for the unit.
-    mutating func preempt(_ victims: [VictimUnit], for unit: DemandUnit, isForGuarantee: Bool = false) {
+    mutating func preempt(
+        _ victims: [VictimUnit], for unit: DemandUnit, on nodes: NodeBitset?, isForGuarantee: Bool = false
+    ) {
         var disruptions = self.disruptions(victims)
         for index in disruptions.indices { disruptions[index].isForGuarantee = isForGuarantee }
         let evicted = victims.flatMap(\.pods)
-        let reserved = self.reservations.reserve(for: unit.subject, evicting: evicted, in: &self.state)
+        let reserved = self.reservations.reserve(for: unit.subject, on: nodes, evicting: evicted, in: &self.state)
         let groups = Set(victims.map(\.group).filter { $0 >= 0 })
         self.preemption.victimGroups.formUnion(groups)
         self.preemption.candidates?.remove(groups: groups, pods: Set(evicted))
@@ -201,12 +221,12 @@ extension PlanningCycle {
 
     /// Whether the gang must not preempt, because it loses members in this plan or is not blocked by a lack of
     /// capacity. For example, a gang that has its minimum may not evict pods for additional members.
-    mutating func isAlreadySatisfied(_ unit: DemandUnit) -> Bool {
+    mutating func isAlreadySatisfied(_ unit: DemandUnit, on nodes: NodeBitset? = nil) -> Bool {
         guard case .group(let top) = unit.subject else { return false }
         if self.losesMembers(unit) { return true }
         let start = self.state.checkpoint
         defer { self.state.rollback(to: start) }
-        if case .noRoom = self.state.placeGroup(top, PreemptionSearch.query) { return false }
+        if case .noRoom = self.state.placeGroup(top, PreemptionSearch.query(on: nodes)) { return false }
         return true
     }
 

@@ -17,6 +17,8 @@ struct PreemptionSearch {
     }
 
     let subject: DemandUnit.Subject
+    /// The nodes that the subject may use; nil for all.
+    var nodes: NodeBitset?
     let victims: VictimUnits
     /// Only for a single pod.
     let bounds: [VictimBounds.Rank]
@@ -30,6 +32,14 @@ struct PreemptionSearch {
         query.stepLimit = FixSearch.gangStepLimit
         return query
     }
+
+    /// - Parameter nodes: Nil for all.
+    static func query(on nodes: NodeBitset?) -> GangQuery {
+        var query: GangQuery = Self.query
+        query.nodes = nodes
+        return query
+    }
+
     /// The maximum number of regions that are searched for a gang, besides the whole cluster.
     private static let regionLimit = 64
 
@@ -44,17 +54,21 @@ struct PreemptionSearch {
         return Result(victims: run.best?.set, stepCount: run.stepCount, limitReached: run.limitReached)
     }
 
-    /// - Parameter node: The node on which a single pod must fit; nil for any.
-    static func fits(_ subject: DemandUnit.Subject, on state: inout SolverState, node: Int? = nil) -> Bool {
+    /// - Parameters:
+    ///   - node: The node on which a single pod must fit; nil for any of `nodes`.
+    ///   - nodes: Nil for all.
+    static func fits(
+        _ subject: DemandUnit.Subject, on state: inout SolverState, node: Int? = nil, among nodes: NodeBitset? = nil
+    ) -> Bool {
         switch subject {
         case .pod(let pod):
             if let node { return state.fit(pod, on: node) != nil }
-            return state.bestNode(for: pod) != nil
+            return state.bestNode(for: pod, in: nodes) != nil
         case .group(let top):
-            if let counter = GangCounter(top, Self.query, &state) { return counter.fits }
+            if let counter = GangCounter(top, Self.query(on: nodes), &state) { return counter.fits }
             let start = state.checkpoint
             defer { state.rollback(to: start) }
-            if case .satisfied(let placed) = state.placeGroup(top, Self.query) { return !placed.isEmpty }
+            if case .satisfied(let placed) = state.placeGroup(top, Self.query(on: nodes)) { return !placed.isEmpty }
             return false
         }
     }
@@ -110,6 +124,6 @@ struct PreemptionSearch {
     }
 
     private func units(on node: Int, _ state: SolverState) -> [VictimUnit] {
-        self.victims.units(on: node, under: self.rule, state)
+        self.nodes?.contains(node) == false ? [] : self.victims.units(on: node, under: self.rule, state)
     }
 }

@@ -113,7 +113,9 @@ struct RegionSearch {
         let victims = self.search.victims
         let enough = victims.completed(Array(units[..<(count ?? units.count)]))
         let places = victims.trying(without: enough, &state) { state in
-            self.search.subject.place(on: &state).compactMap { pod in state.node(of: pod).map { (pod: pod, node: $0) } }
+            self.search.subject.place(on: &state, PreemptionSearch.query(on: self.search.nodes)).compactMap { pod in
+                state.node(of: pod).map { (pod: pod, node: $0) }
+            }
         }
         let needed = gang.inTheWay(of: places, among: enough, &state)
         let others = Array((needed + enough).distinct.dropFirst(needed.count))
@@ -133,14 +135,23 @@ struct RegionSearch {
     private func withinBudgets(_ units: [VictimUnit]) -> [VictimUnit] {
         if self.search.ledger.budgets.isEmpty, self.search.rule.excess == nil { return units }
         var (ledger, excess) = (self.search.ledger, self.search.rule.excess)
+        let (victims, isTakeBack) = (self.search.victims, self.search.rule.isTakeBack)
         let gangs = Set(units.lazy.filter { $0.kind == .gang }.map(\.group))
         return units.filter { unit in
-            let pods = self.search.victims.pods(of: [unit])
-            guard excess == nil ? ledger.budgetsAllow(pods) : ledger.obstacle(to: pods, for: .guarantee) == nil,
-                excess?.spend(pods, of: gangs.contains(unit.group) ? unit.group : nil) != false
-            else { return false }
+            let (pods, goesWhole) = (victims.pods(of: [unit]), gangs.contains(unit.group))
+            if isTakeBack {
+                guard ledger.obstacle(to: pods, for: .guarantee) == nil,
+                    excess?.spend(pods, of: goesWhole ? unit.group : nil) != false
+                else { return false }
+                ledger.keepRetriesForCrash(of: pods)
+            } else {
+                // A gang is one victim, so it is counted at once.
+                guard ledger.budgetsAllow(pods),
+                    goesWhole && unit.kind == .shrink
+                        || excess?.spend(victims.pods(of: victims.completed([unit]))) != false
+                else { return false }
+            }
             ledger.spend(pods)
-            if excess != nil { ledger.keepRetriesForCrash(of: pods) }
             return true
         }
     }
@@ -167,7 +178,7 @@ struct RegionSearch {
     private mutating func fits(evicting units: [VictimUnit], _ region: Region, _ state: inout SolverState) -> Bool {
         self.stepCount += self.trialSteps
         return self.search.victims.trying(without: units, &state) {
-            PreemptionSearch.fits(self.search.subject, on: &$0, node: region.node)
+            PreemptionSearch.fits(self.search.subject, on: &$0, node: region.node, among: self.search.nodes)
         }
     }
 

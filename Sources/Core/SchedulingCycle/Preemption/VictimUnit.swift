@@ -12,6 +12,8 @@ struct VictimUnit {
     /// The priority that a preemptor must exceed. For a whole gang it includes the members above the minimum.
     var protectingPriority: Int32
     let cost: DisruptionCost
+    /// Whether the unit is a whole gang whose Jobs a take-back suspends.
+    var isSuspended: Bool = false
 }
 
 extension [VictimUnit] {

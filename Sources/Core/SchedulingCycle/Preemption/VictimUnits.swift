@@ -10,6 +10,7 @@ import SchedulingModel
 /// Units are made when a search first reaches their node.
 final class VictimUnits {
     private var unitsByNode: [Int: [VictimUnit]] = [:]
+    private var takeBackUnitsByNode: [Int: [VictimUnit]] = [:]
     private var gangs: [Int: Gang] = [:]
     /// All running members of each gang; nil for a gang that may be able to shrink.
     private var rigidGangs: [Int: VictimUnit?] = [:]
@@ -43,6 +44,8 @@ final class VictimUnits {
         var whole: VictimUnit?
         /// By pod.
         var shrinks: [Int: VictimUnit] = [:]
+        /// Replaces the others in a take-back.
+        var suspended: VictimUnit?
     }
 
     /// - Parameter leaving: The terminating pods. Other pods in the list are ignored.
@@ -54,12 +57,15 @@ final class VictimUnits {
 
     /// The units with a pod on the node that the rule may still evict, cheapest first.
     func units(on node: Int, under rule: EvictionRule, _ state: SolverState) -> [VictimUnit] {
-        if self.unitsByNode[node] == nil {
-            self.unitsByNode[node] = self.sorted(state.pods(on: node).compactMap { self.unit(of: $0, state) }.distinct)
-        }
-        return self.unitsByNode[node, default: []].filter { unit in
+        let isTakeBack: Bool = rule.isTakeBack
+        let units: [VictimUnit] =
+            (isTakeBack ? self.takeBackUnitsByNode[node] : self.unitsByNode[node])
+            ?? self.sorted(
+                state.pods(on: node).compactMap { self.unit(of: $0, isTakeBack: isTakeBack, state) }.distinct)
+        if isTakeBack { self.takeBackUnitsByNode[node] = units } else { self.unitsByNode[node] = units }
+        return units.filter { unit in
             rule.outranks(unit.protectingPriority)
-                && rule.excess?.covers(self.pods(of: self.completed([unit]))) != false
+                && rule.guaranteesAllow(evicting: self.pods(of: self.completed([unit])))
                 && !(unit.group >= 0 ? self.goneGroups.contains(unit.group) : self.gonePods.contains(unit.pods[0]))
         }
     }
@@ -73,7 +79,7 @@ final class VictimUnits {
 
     /// Adds the members above the minimum of each whole gang, because they are evicted with it.
     func completed(_ units: [VictimUnit]) -> [VictimUnit] {
-        let gangs = Set(units.lazy.filter { $0.kind == .gang }.map(\.group))
+        let gangs = Set(units.lazy.filter { $0.kind == .gang && !$0.isSuspended }.map(\.group))
         guard !gangs.isEmpty else { return units }
         return units.filter { $0.kind != .shrink || !gangs.contains($0.group) }
             + self.sorted(gangs.flatMap { self.gangs[$0, default: Gang()].shrinks.values })
@@ -104,11 +110,14 @@ final class VictimUnits {
     }
 
     /// The unit that the pod is in; nil if it is no possible victim.
-    private func unit(of pod: Int, _ state: SolverState) -> VictimUnit? {
+    private func unit(of pod: Int, isTakeBack: Bool = false, _ state: SolverState) -> VictimUnit? {
         guard self.isEvictable(pod) else { return nil }
         let top = state.groups.topGroupByPod[pod]
         guard top >= 0 else { return self.unit(.pod, [pod], group: -1) }
         if self.gangs[top] == nil { self.gangs[top] = self.gang(top, state) }
+        if isTakeBack, self.isInSuspendedGang(pod) || self.gangs[top]?.suspended != nil {
+            return self.gangs[top]?.suspended
+        }
         return self.gangs[top].flatMap { $0.shrinks[pod] ?? $0.whole }
     }
 
@@ -116,6 +125,8 @@ final class VictimUnits {
     func cheapestPossibleUnit(of pod: Int, _ state: SolverState) -> VictimUnit? {
         let top = state.groups.topGroupByPod[pod]
         guard top >= 0, self.isEvictable(pod) else { return self.unit(of: pod, state) }
+        // A suspension costs less than the eviction of the same pods.
+        if self.isInSuspendedGang(pod) { return self.unit(.shrink, [pod], group: top, isSuspended: true) }
         if state.groups.groups[top].isEvictedSingly { return self.shard(pod, of: top) }
         if self.rigidGangs[top] == nil {
             let isRigid = self.membersAboveMinimum(top, state).isEmpty
@@ -129,6 +140,8 @@ final class VictimUnits {
         EvictionRule.isPossibleVictim(self.snapshot.pods[pod], self.rules)
     }
 
+    private func isInSuspendedGang(_ pod: Int) -> Bool { self.snapshot.pods[pod].stopCost.suspension == .ofGang }
+
     private func gang(_ top: Int, _ state: SolverState) -> Gang {
         let placed = state.groups.pods(below: top).filter {
             (state.node(of: $0) != nil || self.snapshot.pods[$0].node != nil) && !self.snapshot.pods[$0].isTerminating
@@ -136,6 +149,9 @@ final class VictimUnits {
         var gang = Gang()
         guard placed.allSatisfy({ state.node(of: $0) != nil && self.snapshot.pods[$0].node != nil }) else {
             return gang
+        }
+        if placed.contains(where: self.isInSuspendedGang), placed.allSatisfy(self.isEvictable) {
+            gang.suspended = self.unit(.gang, placed, group: top, isSuspended: true)
         }
         guard !state.groups.groups[top].isEvictedSingly else {
             for pod in placed where self.isEvictable(pod) { gang.shrinks[pod] = self.shard(pod, of: top) }
@@ -186,12 +202,19 @@ final class VictimUnits {
         pods.reduce(.min) { max($0, self.snapshot.pods[$1].priority) }
     }
 
-    private func unit(_ kind: Disruption.Kind, _ pods: [Int], group: Int) -> VictimUnit? {
+    private func unit(_ kind: Disruption.Kind, _ pods: [Int], group: Int, isSuspended: Bool = false) -> VictimUnit? {
         guard !pods.isEmpty else { return nil }
         let priority = self.highestPriority(of: pods)
         return VictimUnit(
             kind: kind, group: group, pods: pods, priority: priority, protectingPriority: priority,
-            cost: self.addingOwners(self.cost(of: pods, isShrink: kind == .shrink), evicting: pods))
+            cost: self.addingOwners(
+                self.cost(of: pods, isShrink: kind == .shrink), evicting: isSuspended ? self.evicted(of: pods) : pods),
+            isSuspended: isSuspended)
+    }
+
+    /// The members of a suspended gang that use their Jobs' retries all the same.
+    private func evicted(of members: [Int]) -> [Int] {
+        members.filter { !self.isInSuspendedGang($0) }
     }
 
     // MARK: Costs
@@ -204,7 +227,7 @@ final class VictimUnits {
             let goesWithGang = unit.kind == .shrink && gangs.contains(unit.group)
             sum.add(goesWithGang ? self.cost(of: unit.pods, isShrink: false) : unit.cost)
         }
-        return self.addingOwners(sum, evicting: units.flatMap(\.pods))
+        return self.addingOwners(sum, evicting: units.flatMap { $0.isSuspended ? self.evicted(of: $0.pods) : $0.pods })
     }
 
     /// Adds the effect of all these evictions together on the victims' Jobs and services.

@@ -23,6 +23,6 @@ struct DemandQueue {
         return tiers
     }
 
-    /// - Parameter units: In the order in which they were taken.
-    mutating func requeue(_ units: [DemandUnit]) { self.units += units }
+    /// - Parameter units: Within each priority, in the order in which they were taken.
+    mutating func requeue(_ units: [DemandUnit]) { self.units += units.sorted { $0.priority > $1.priority } }
 }

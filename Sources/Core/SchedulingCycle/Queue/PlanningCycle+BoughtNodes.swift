@@ -11,7 +11,7 @@ extension PlanningCycle {
         var first: [DemandUnit] = units.filter { $0.hasBoughtNode || $0.ticket.loss == .last }
         if !self.rules.policy.guarantees.isEmpty {
             if self.configuration.trial == nil { self.giveNodesOfBorrowers(among: units) }
-            self.refuseLoans(to: first.filter(self.isBoundByGuarantees), self.sharesAfterPreemption())
+            self.refuseLoans(to: first.filter(self.isBoundByGuarantees))
             first.removeAll { self.guarantees.refused[$0.subject] != nil || self.hasStarted($0) }
         }
         // A service without replicas takes the first node that comes.
@@ -92,7 +92,7 @@ extension PlanningCycle {
         let owed: [DemandUnit] = units.filter {
             !$0.hasBoughtNode && $0.ticket.standing != .awaitsNewNode && self.isBoundByGuarantees($0)
         }
-        guard !owed.isEmpty else { return }
+        guard !owed.isEmpty, self.rules.policy.guaranteesByModel.isEmpty else { return }
         var shares: OwnerShares = self.sharesAfterPreemption()
         var borrowers: [DemandUnit] = []
         for unit in units where unit.hasBoughtNode {

@@ -53,11 +53,14 @@ extension PlanningCycle {
             let order = self.order(of: units)
             let all = order.turns(self.rules.policy.order == .size ? nil : self.shares(for: order.owed + order.others))
             // Capacity that this plan has reserved comes before the turn of any workload that has none.
-            var shares = self.rules.policy.guarantees.isEmpty ? nil : self.currentShares()
+            var shares: [OwnerShares] = self.rules.policy.guarantees.isEmpty ? [] : self.sharesWithPlacedPods()
+            let reserving: [DemandUnit] = shares.isEmpty ? [] : all.filter { holders.contains($0.subject) }
             let ranks = all.map { unit -> Int in
-                let isGuaranteed = shares?.guarantees(unit.ticket.thousandths, to: unit.ticket.owner) == true
-                if isGuaranteed { shares?.add(unit.ticket.thousandths, to: unit.ticket.owner) }
-                return preempts(unit) ? 0 : isGuaranteed ? 1 : holders.contains(unit.subject) ? 2 : 3
+                let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
+                let isBehind: Bool = reserving.contains { self.rules.waits(unit.ticket, behind: $0.ticket) }
+                let model: Int? = isBehind ? nil : shares.firstIndex { $0.guarantees(size, to: owner) }
+                if let model { shares[model].add(size, to: owner) }
+                return preempts(unit) ? 0 : model != nil ? 1 : holders.contains(unit.subject) ? 2 : 3
             }
             let turns = zip(all, ranks).sorted { $0.1 < $1.1 }.map(\.0)
             let obstacles = turns.map { unit -> ExpectedStart.Obstacle? in
@@ -71,6 +74,17 @@ extension PlanningCycle {
             }
         }
         return ordered
+    }
+
+    /// `currentShares` for each GPU model.
+    private mutating func sharesWithPlacedPods() -> [OwnerShares] {
+        self.scopes().map { scope in
+            var shares: OwnerShares = self.sharesBeforePlan(in: scope)
+            for pod in self.placedPods where self.runs(pod, on: scope.model) {
+                shares.count(placed: self.snapshot.pods[pod], sign: 1)
+            }
+            return shares
+        }
     }
 
     /// Finds the workloads that do not fit after all pods have ended that can, and those that fit on no empty nodes.

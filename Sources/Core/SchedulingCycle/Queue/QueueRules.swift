@@ -23,15 +23,21 @@ package struct QueueRules: Sendable {
     }
 
     /// When the workload may evict borrowers, if it is within its owner's guarantee then. Nil if it never may.
-    ///
-    /// Many jobs are short, so a wait of five minutes often saves an eviction.
     func reclaimSeconds(of ticket: QueueTicket) -> Int64? {
         guard !self.policy.guarantees.isEmpty, self.preempts, ticket.mayPreempt, ticket.standing != .awaitsNewNode,
             ticket.thousandths > 0, self.policy.guarantees[ticket.owner] != nil
         else { return nil }
         // A dry run shows what a workload that is not submitted yet would do.
         return ticket.sinceSeconds == .max
-            ? 0 : ticket.sinceSeconds.addingSaturated(min(300, self.policy.reserveAfterSeconds ?? .max))
+            ? 0
+            : ticket.sinceSeconds.addingSaturated(
+                min(self.policy.takeBackSeconds, self.policy.reserveAfterSeconds ?? .max))
+    }
+
+    /// Whether a guaranteed job leaves another workload of its priority the nodes that this has reserved.
+    func waits(_ job: QueueTicket, behind holder: QueueTicket) -> Bool {
+        job.owner == holder.owner && holder.sinceSeconds < job.sinceSeconds && self.cause(for: holder) == .longWait
+            && !job.outranksGuarantees && job.standing != .resumes
     }
 
     /// The next time at which the workload gains a right by waiting.

@@ -16,6 +16,8 @@ struct QueueTicket: Hashable, Sendable {
     private(set) var mayPreempt = true
     /// See `PodState.goesBeforeJobs`. False without guarantees.
     let goesBeforeJobs: Bool
+    /// See `PodState.outranksGuarantees`. False without guarantees.
+    let outranksGuarantees: Bool
     /// Set if the workload replaces a lost replica.
     private(set) var loss: Replica.Loss?
     /// Nil if the workload is not small, is a service, or if the order is not `fair`.
@@ -30,6 +32,7 @@ struct QueueTicket: Hashable, Sendable {
     init(_ pods: some Collection<PodState>, hasLostMembers: Bool = false, _ policy: QueuePolicy) {
         if hasLostMembers { self.standing = .resumes }
         self.goesBeforeJobs = !policy.guarantees.isEmpty && pods.allSatisfy(\.goesBeforeJobs)
+        self.outranksGuarantees = !policy.guarantees.isEmpty && pods.contains(where: \.outranksGuarantees)
         let isFair = policy.order == .fair
         // Without a label only the namespace counts, which is quicker to compare.
         let hasLabel: Bool = policy.ownerLabel != nil

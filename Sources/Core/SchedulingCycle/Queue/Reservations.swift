@@ -78,10 +78,13 @@ struct Reservations {
     ///
     /// - Returns: The pods that got a reservation.
     mutating func reserve(
-        for subject: DemandUnit.Subject, evicting victims: [Int], in state: inout SolverState
+        for subject: DemandUnit.Subject, on nodes: NodeBitset? = nil, evicting victims: [Int],
+        in state: inout SolverState
     ) -> [Int] {
         defer { self.leaving.formUnion(victims) }
-        return self.book(besides: self.leaving.sorted() + victims, in: &state) { subject.place(on: &$0) }
+        return self.book(besides: self.leaving.sorted() + victims, in: &state) {
+            subject.place(on: &$0, PreemptionSearch.query(on: nodes))
+        }
     }
 
     /// Notes a workload that waits only for terminating pods. It gets its reservation when its priority is done.

@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// What owners hold, beside what is due to them. Amounts are thousandths of a device.
 extension OwnerShares {
-    func guarantee(of owner: String) -> Int { 1000 * self.policy.guarantees[owner, default: 0] }
+    func guarantee(of owner: String) -> Int { 1000 * self.guaranteeByOwner[owner, default: 0] }
 
     /// Whether the owner stays within its guarantee if it gets this much more.
     ///
@@ -14,7 +14,7 @@ extension OwnerShares {
     }
 
     /// What is guaranteed to nobody.
-    func unguaranteed(of total: Int) -> Int { max(0, total - 1000 * self.policy.guarantees.values.reduce(0, +)) }
+    func unguaranteed(of total: Int) -> Int { max(0, total - 1000 * self.guaranteeByOwner.values.reduce(0, +)) }
 
     /// What fills the owner's guarantee first: its services, and the work that Berth cannot stop. Only the rest borrows.
     func heldFirst(by owner: String) -> Int {
@@ -42,8 +42,8 @@ extension OwnerShares {
 
     /// See `Plan.shares`.
     var all: [GuaranteedShare] {
-        Set(self.thousandthsByOwner.keys).union(self.policy.guarantees.keys).sorted().map {
-            GuaranteedShare(owner: $0, held: self.held(by: $0), guaranteed: self.guarantee(of: $0))
+        Set(self.thousandthsByOwner.keys).union(self.guaranteeByOwner.keys).sorted().map {
+            GuaranteedShare(owner: $0, model: self.model, held: self.held(by: $0), guaranteed: self.guarantee(of: $0))
         }
     }
 }

@@ -3,6 +3,9 @@ import SchedulingModel
 /// The devices that each owner holds, and the fair order that follows from them.
 struct OwnerShares: Sendable {
     let policy: QueuePolicy
+    /// The GPU model whose pods are counted; nil for all.
+    let model: String?
+    let guaranteeByOwner: [String: Int]
     private(set) var thousandthsByOwner: [String: Int] = [:]
     /// The part that Berth cannot take back. Only counted if there are guarantees.
     private(set) var firmThousandthsByOwner: [String: Int] = [:]
@@ -14,11 +17,13 @@ struct OwnerShares: Sendable {
     private(set) var waitingCountByOwner: [String: Int] = [:]
     /// What the pods that Berth cannot stop will hold once their new nodes have come. Empty without guarantees.
     private(set) var awaitedThousandthsByOwner: [String: Int] = [:]
+    /// The pods that `countAsFirm` has added.
+    private(set) var firmPods: Set<PodKey> = []
     private var small = SmallShares()
     private var spares: [PodState] = []
 
-    init(_ policy: QueuePolicy, of pods: [PodState] = []) {
-        self.policy = policy
+    init(_ policy: QueuePolicy, of pods: [PodState] = [], model: String? = nil) {
+        (self.policy, self.model, self.guaranteeByOwner) = (policy, model, policy.guarantees(of: model))
         for pod in pods { self.count(pod, sign: 1) }
     }
 
@@ -65,6 +70,7 @@ struct OwnerShares: Sendable {
     /// Notes that Berth cannot take back the devices of a counted pod, although the pod itself would allow that.
     mutating func countAsFirm(_ pod: PodState) {
         guard pod.yieldsToGuarantees, !pod.isBriefJob, !pod.isTerminating else { return }
+        self.firmPods.insert(pod.key)
         self.firmThousandthsByOwner.add(pod.cardThousandths, to: self.policy.owner(of: pod))
         if pod.yieldsAfterJobs {
             self.servingThousandthsByOwner.add(-pod.cardThousandths, to: self.policy.owner(of: pod))

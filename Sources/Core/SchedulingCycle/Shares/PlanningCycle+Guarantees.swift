@@ -3,27 +3,44 @@ import SchedulingModel
 
 /// What one plan has decided about guarantees.
 struct GuaranteeRecord {
+    /// A search for borrowers. It gives the same result for equal workloads.
+    struct Search: Hashable {
+        let workload: WorkloadKey
+        let owner: String
+        let priority: Int
+        let nodes: NodeBitset?
+    }
+
     /// The workloads that have got capacity within their owners' guarantees.
     var served: Set<DemandUnit.Subject> = []
     /// The workloads that may not borrow.
     var refused: [DemandUnit.Subject: ExpectedStart.Obstacle] = [:]
+    /// The workloads that may borrow only some of the GPU models that suit them.
+    var confined: [DemandUnit.Subject: Confinement] = [:]
     /// The workloads that will evict borrowers at these times, unless they have started by then.
     var reclaimSeconds: [DemandUnit.Subject: Int64] = [:]
-    /// Workloads for which the borrowers are too few.
-    var hopeless: Set<WorkloadKey> = []
+    /// The searches for which the borrowers are too few.
+    var hopeless: Set<Search> = []
     /// The owners with guaranteed work that may evict borrowers by now, but found no victims, and its highest priority.
     var owedOwners: [String: Int] = [:]
     /// The running pods of `countingFirmPods`. Nil until first needed.
     var firmPods: [Int]?
     var surgeThousandths: [Rollout: Int] = [:]
+    /// Nil until first needed. `models` and `modelByNode` are set with it.
+    var scopes: [GuaranteeScope]?
+    var models: GPUModels = GPUModels(QueuePolicy(), nodes: [])
+    var modelByNode: [String?] = []
 }
 
 /// Gives owners their guarantees.
 extension PlanningCycle {
-    /// Places the units that stay within their guarantees, or finds them victims.
+    /// Places the units of one priority that stay within their guarantees, or finds them victims.
     ///
+    /// - Parameter borrowers: Jobs of higher priorities that have not had their turn. See `DeferredBorrowers`.
     /// - Returns: The units that go on to the queue's order.
-    mutating func servingGuarantees(_ units: ArraySlice<DemandUnit>) -> ArraySlice<DemandUnit> {
+    mutating func servingGuarantees(
+        _ units: ArraySlice<DemandUnit>, aheadOf borrowers: [DemandUnit]
+    ) -> ArraySlice<DemandUnit> {
         guard !self.rules.policy.guarantees.isEmpty else { return units }
         // A gang of which only a head or launcher runs holds no GPUs, so it counts as new.
         let holders: Set<DemandUnit.Subject> = Set(
@@ -36,16 +53,21 @@ extension PlanningCycle {
         let resuming = own.filter(isResuming)
         let incomplete = self.placeOverdue(resuming).refused
         self.guarantees.served.formUnion(Set(resuming.map(\.subject)).subtracting(incomplete.map(\.subject)))
-        let reserved = self.reservedNodes(of: own)
-        let unreserved = reserved.isEmpty ? nil : NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
-        var shares = self.sharesAfterPreemption()
+        let reserved = self.reservedNodes(of: own + borrowers)
+        let reserving: [String: [DemandUnit]] = Dictionary(
+            grouping: (borrowers + own.filter { self.rules.cause(for: $0.ticket) == .longWait }).filter {
+                $0.isNominated || self.keptReservation(of: $0) != nil
+            }, by: \.ticket.owner)
+        var shares: [OwnerShares] = self.sharesOfEachModel()
         // Those that have victims or running members already keep their place.
         for stage in [own.filter { $0.isNominated || $0.isBegun }, own.filter { !$0.isNominated && !$0.isBegun }] {
-            let before = shares
-            before.offer(stage.filter { !isResuming($0) }) { unit in
+            self.sharesAfterPreemption().offer(stage.filter { !isResuming($0) }) { unit in
                 let (placedCount, holdCount) = (self.placedPods.count, self.holds.all.count)
-                guard self.isGuaranteed(unit, shares) else { return false }
-                guard self.serve(guaranteed: unit, first: unit.isNominated ? nil : unreserved, shares) else {
+                let scopes: [GuaranteeScope] = self.scopes(guaranteeing: unit, shares)
+                guard !scopes.isEmpty else { return false }
+                let open: NodeBitset? = self.nodes(for: unit, behind: reserving[unit.ticket.owner] ?? [])
+                guard self.serve(guaranteed: unit, on: scopes.map { $0.nodes.intersection(open) }, sparing: reserved)
+                else {
                     if self.rules.reclaimSeconds(of: unit.ticket) ?? .max <= self.rules.now {
                         self.guarantees.owedOwners.merge([unit.ticket.owner: unit.priority], uniquingKeysWith: max)
                     }
@@ -53,17 +75,34 @@ extension PlanningCycle {
                 }
                 self.guarantees.served.insert(unit.subject)
                 for pod in self.placedPods.dropFirst(placedCount) {
-                    shares.count(placed: self.snapshot.pods[pod], sign: 1)
+                    for index in shares.indices where self.runs(pod, on: shares[index].model) {
+                        shares[index].count(placed: self.snapshot.pods[pod], sign: 1)
+                    }
                 }
-                if self.holds.all.count != holdCount { shares = self.sharesAfterPreemption() }
+                if self.holds.all.count != holdCount { shares = self.sharesOfEachModel() }
                 return true
             }
         }
         self.refuseLoans(
-            to: own.filter { !holders.contains($0.subject) && !self.guarantees.served.contains($0.subject) }, shares)
+            to: own.filter { !holders.contains($0.subject) && !self.guarantees.served.contains($0.subject) })
         return units.filter {
             !self.guarantees.served.contains($0.subject) && self.guarantees.refused[$0.subject] == nil
         }[...]
+    }
+
+    /// The models for which the whole unit stays within its guarantee. The one on which it has a nomination is first.
+    ///
+    /// - Parameter shares: One for each model.
+    mutating func scopes(guaranteeing unit: DemandUnit, _ shares: [OwnerShares]) -> [GuaranteeScope] {
+        let scopes: [GuaranteeScope] = zip(self.scopes(), shares).filter { self.isGuaranteed(unit, $0.1) }.map(\.0)
+        guard scopes.contains(where: { $0.nodes != nil }) else { return scopes }
+        let suitable: [Int] = self.holds.suitableNodes(of: unit, in: &self.state).members
+        let byNode: [String?] = self.guarantees.modelByNode
+        let (usable, nominated) = (
+            Set(suitable.map { byNode[$0] }), Set(self.nominatedPlaces(of: unit).map { byNode[$0.node] })
+        )
+        let suited: [GuaranteeScope] = scopes.filter { usable.contains($0.model) }
+        return suited.filter { nominated.contains($0.model) } + suited.filter { !nominated.contains($0.model) }
     }
 
     mutating func isGuaranteed(_ unit: DemandUnit, _ shares: OwnerShares) -> Bool {
@@ -84,28 +123,105 @@ extension PlanningCycle {
             ? 0 : shares.awaitedThousandthsByOwner[unit.ticket.owner] ?? 0
     }
 
-    /// - Parameter nodes: These are tried first, so that reservations give way only if they must.
-    private mutating func serve(guaranteed unit: DemandUnit, first nodes: NodeBitset?, _ shares: OwnerShares) -> Bool {
-        if let nodes, self.placeWhole(unit, on: nodes) { return true }
-        if self.placeAlone(unit) || unit.pods.contains(where: { self.state.node(of: $0) != nil }) { return true }
-        // Lower priorities may be within their own guarantees, so borrowers go first.
-        let excess = ExcessLedger(shares.servingThousandthsByOwner.isEmpty ? shares : self.countingFirmPods(in: shares))
-        return self.reclaim(for: unit, from: excess) || self.preempting([unit]).isEmpty
+    /// The nodes that a job may take ahead of the order: its own, and those that its team's earlier work has not reserved.
+    ///
+    /// - Parameter holders: The team's workloads that have reserved nodes, and are overdue or have a higher priority.
+    /// - Returns: Nil for all nodes.
+    private func nodes(for unit: DemandUnit, behind holders: [DemandUnit]) -> NodeBitset? {
+        let earlier: [DemandUnit] = holders.filter {
+            $0.priority > unit.priority || self.rules.waits(unit.ticket, behind: $0.ticket)
+        }
+        guard !earlier.isEmpty else { return nil }
+        let (closed, own) = (self.reservedNodes(of: earlier), self.reservedNodes(of: [unit]))
+        return NodeBitset(capacity: self.state.nodeCount) { !closed.contains($0) || own.contains($0) }
     }
 
-    /// Evicts the cheapest borrowers whose capacity lets the unit start.
-    private mutating func reclaim(for unit: DemandUnit, from excess: ExcessLedger) -> Bool {
+    /// - Parameters:
+    ///   - choices: The sets of nodes on which the unit is within its guarantee. Nil stands for all nodes.
+    ///   - reserved: These are tried last, so that reservations give way only if they must.
+    private mutating func serve(
+        guaranteed unit: DemandUnit, on choices: [NodeBitset?], sparing reserved: NodeBitset
+    ) -> Bool {
+        if !unit.isNominated, !reserved.isEmpty {
+            let unreserved: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
+            if choices.contains(where: { self.placeWhole(unit, on: $0.intersection(unreserved) ?? unreserved) }) {
+                return true
+            }
+        }
+        if choices.contains(where: { self.start(unit, on: $0) }) { return true }
+        guard !self.canBorrowOtherModel(unit, sparing: reserved) else { return false }
+        if !choices.contains(nil), !self.explainIfNothingFits(unit) {
+            let detail: String =
+                "the free GPUs are reserved for its team's earlier work, or of a model beyond its guarantee"
+            self.explainer.note(
+                unit.pods, Diagnosis.Explanation(reason: .nodesReserved, evidence: Evidence(detail: detail)))
+        }
+        // Lower priorities may be within their own guarantees, so borrowers go first.
+        let excess: ExcessLedger = self.excess(for: .takeBack)
+        return choices.contains { self.reclaim(for: unit, on: $0, from: excess) }
+            || choices.contains { self.preempting([unit], on: $0).isEmpty }
+    }
+
+    /// Places the pod, or at least the gang's minimum.
+    ///
+    /// - Parameter nodes: Nil for all.
+    mutating func start(_ unit: DemandUnit, on nodes: NodeBitset?) -> Bool {
+        guard let nodes else { return self.placeAlone(unit) || unit.pods.contains { self.state.node(of: $0) != nil } }
+        var query: GangQuery = self.gangQuery
+        query.nodes = nodes
+        let placed: [Int] = self.losesMembers(unit) ? [] : unit.subject.place(on: &self.state, query)
+        self.placedPods += placed
+        self.explainer.forget(placed)
+        let rest: [Int] = unit.pods.filter { self.state.node(of: $0) == nil }
+        if rest.count < unit.pods.count, !rest.isEmpty {
+            let detail: String = "the gang has its minimum, and no further GPUs that it may use are free"
+            self.explainer.note(rest, Diagnosis.Explanation(reason: .nodesReserved, evidence: Evidence(detail: detail)))
+        }
+        return rest.count < unit.pods.count
+    }
+
+    /// Records why a unit that may use only some nodes waits, unless it would fit on others.
+    mutating func explainIfNothingFits(_ unit: DemandUnit) -> Bool {
+        guard !PreemptionSearch.fits(unit.subject, on: &self.state) else { return false }
+        let waiting: [Int] = unit.pods.filter { self.state.node(of: $0) == nil }
+        switch unit.subject {
+        case .pod(let pod): self.explainer.explain(pod, refusedBy: &self.state)
+        case .group(let top):
+            // Without a node to use, the search finds what else is wrong with the gang.
+            let none: GangQuery = PreemptionSearch.query(on: NodeBitset(capacity: self.state.nodeCount))
+            let outcome: GangOutcome = self.state.placeGroup(top, none)
+            guard self.configuration.detail > .decisions else { break }
+            self.explainer.explain(outcome, of: top, waiting, key: nil, refusedBy: self.state)
+        }
+        return true
+    }
+
+    /// Whether the unit can start without a victim, on GPUs that it must borrow. It then evicts nothing.
+    private mutating func canBorrowOtherModel(_ unit: DemandUnit, sparing reserved: NodeBitset) -> Bool {
+        guard self.scopes().count > 1, !unit.isNominated, self.obstacleToRecall(of: unit, [:]) == nil else {
+            return false
+        }
+        let open: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
+        return PreemptionSearch.fits(unit.subject, on: &self.state, among: open)
+    }
+
+    /// Evicts the cheapest borrowers whose capacity lets the unit start on these nodes.
+    private mutating func reclaim(for unit: DemandUnit, on nodes: NodeBitset?, from excess: ExcessLedger) -> Bool {
         guard !excess.isEmpty, let time = self.rules.reclaimSeconds(of: unit.ticket),
             time <= self.rules.now || self.configuration.detail > .decisions || self.mayPreemptNow(unit),
-            self.preemption.steps.allowance(for: unit.subject) > 0,
-            !self.isAlreadySatisfied(unit), case let key = unit.key(in: &self.state),
-            key.map(self.guarantees.hopeless.contains) != true
+            self.preemption.steps.allowance(for: unit.subject) > 0, !self.isAlreadySatisfied(unit, on: nodes)
         else { return false }
+        let key: GuaranteeRecord.Search? = unit.key(in: &self.state).map {
+            GuaranteeRecord.Search(workload: $0, owner: unit.ticket.owner, priority: unit.priority, nodes: nodes)
+        }
+        guard key.map(self.guarantees.hopeless.contains) != true else { return false }
         let plain = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
         var rule = plain
         rule.excess = excess
-        let fits = self.reservations.looking(at: &self.state) { PreemptionSearch.fits(unit.subject, on: &$0) }
-        guard let victims = fits ? [] : self.victims(self.search(for: unit.subject, under: rule)) else {
+        let fits = self.reservations.looking(at: &self.state) {
+            PreemptionSearch.fits(unit.subject, on: &$0, among: nodes)
+        }
+        guard let victims = fits ? [] : self.victims(self.search(for: unit.subject, on: nodes, under: rule)) else {
             if let key { self.guarantees.hopeless.insert(key) }
             return false
         }
@@ -113,13 +229,23 @@ extension PlanningCycle {
         guard
             time <= self.rules.now
                 || !fits && self.mayPreemptNow(unit)
-                    && self.victims(self.search(for: unit.subject, under: plain)) != nil
+                    && self.victims(
+                        self.search(for: unit.subject, on: nodes, under: self.sparingGuarantees(plain, unit)))
+                        != nil
         else {
             self.guarantees.reclaimSeconds[unit.subject] = time
             return false
         }
-        self.preempt(victims, for: unit, isForGuarantee: true)
+        self.preempt(victims, for: unit, on: nodes, isForGuarantee: true)
         return true
+    }
+
+    /// The rule for a preemption. Of other teams' work, a job evicts only what borrows.
+    mutating func sparingGuarantees(_ rule: EvictionRule, _ unit: DemandUnit) -> EvictionRule {
+        guard rule.sparesGuarantees, !self.isForeign(unit) else { return rule }
+        var rule: EvictionRule = rule
+        rule.excess = self.excess(for: .preemption(by: rule.owner))
+        return rule
     }
 
     mutating func mayPreemptNow(_ unit: DemandUnit) -> Bool {
@@ -135,31 +261,24 @@ extension PlanningCycle {
         return unit.pods.map { self.snapshot.pods[$0].cardThousandths }.sorted().suffix(minimum).reduce(0, +)
     }
 
-    /// The shares once this plan's victims are gone, and the pods that wait only for that have started.
-    mutating func sharesAfterPreemption() -> OwnerShares {
-        var shares = self.currentShares()
-        let holds = self.holds.all.filter(\.cause.isBeingCleared)
-        for pod in holds.flatMap(\.pods) { shares.count(placed: self.snapshot.pods[pod], sign: 1) }
-        for pod in holds.flatMap(\.awaited) { shares.count(self.snapshot.pods[pod], sign: -1) }
-        return shares
-    }
-
     /// Sets `isAboveGuarantee`.
     ///
     /// - Parameter assignments: Those of `placedPods`.
-    func markBorrowers(among assignments: inout [Assignment]) {
+    mutating func markBorrowers(among assignments: inout [Assignment]) {
         guard !self.rules.policy.guarantees.isEmpty, !assignments.isEmpty else { return }
-        var shares = self.memory.shares ?? OwnerShares(self.rules.policy, of: self.snapshot.pods)
         var gangs: Set<Int> = []
-        for (index, pod) in self.placedPods.enumerated() {
-            let state = self.snapshot.pods[pod]
-            defer { shares.count(placed: state, sign: 1) }
-            guard state.usesDevices, state.yieldsToGuarantees,
-                !shares.guarantees(
-                    state.cardThousandths, to: self.rules.policy.owner(of: state), beforeJobs: state.goesBeforeJobs)
-            else { continue }
-            assignments[index].isAboveGuarantee = true
-            gangs.insert(self.state.groups.topGroupByPod[pod])
+        for scope in self.scopes() {
+            var shares: OwnerShares = self.sharesBeforePlan(in: scope)
+            for (index, pod) in self.placedPods.enumerated() where self.runs(pod, on: scope.model) {
+                let state = self.snapshot.pods[pod]
+                defer { shares.count(placed: state, sign: 1) }
+                guard state.usesDevices, state.yieldsToGuarantees,
+                    !shares.guarantees(
+                        state.cardThousandths, to: self.rules.policy.owner(of: state), beforeJobs: state.goesBeforeJobs)
+                else { continue }
+                assignments[index].isAboveGuarantee = true
+                gangs.insert(self.state.groups.topGroupByPod[pod])
+            }
         }
         gangs.remove(-1)
         for (index, pod) in self.placedPods.enumerated() where gangs.contains(self.state.groups.topGroupByPod[pod]) {

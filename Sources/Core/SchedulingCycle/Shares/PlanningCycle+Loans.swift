@@ -1,10 +1,86 @@
 import PlacementSolver
 import SchedulingModel
 
+/// Why a workload may not borrow.
+struct LoanRefusal {
+    let hasBudget: Bool
+    /// What its owner may hold for good.
+    let mostThousandths: Int
+}
+
+/// The nodes of the GPU models that a workload may use, and why it may not use the others.
+struct Confinement {
+    let nodes: NodeBitset
+    let refusal: LoanRefusal
+}
+
 /// Lends guarantees only to work that Berth can stop, with exceptions for brief jobs, surge pods and last tries.
 extension PlanningCycle {
     /// Keeps the units that Berth could not stop off the guarantees of others.
-    mutating func refuseLoans(to units: [DemandUnit], _ before: OwnerShares) {
+    mutating func refuseLoans(to units: [DemandUnit]) {
+        guard !units.isEmpty else { return }
+        var refusals: [DemandUnit.Subject: LoanRefusal] = [:]
+        var allowed: [DemandUnit.Subject: [NodeBitset?]] = [:]
+        for scope in self.scopes() {
+            let suited: [DemandUnit] = self.units(units, suiting: scope.model)
+            let found = self.refusals(ofLoansTo: suited, self.sharesAfterPreemption(in: scope))
+            refusals.merge(found) { $0.mostThousandths >= $1.mostThousandths ? $0 : $1 }
+            for unit in suited where scope.model != nil && found[unit.subject] == nil {
+                allowed[unit.subject, default: []].append(scope.nodes)
+            }
+        }
+        for unit in units {
+            self.guarantees.confined[unit.subject] = nil
+            guard let refusal = refusals[unit.subject] else { continue }
+            guard let sets = allowed[unit.subject] else {
+                self.refuseLoan(to: unit, refusal)
+                continue
+            }
+            let nodes: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { node in
+                sets.contains { $0?.contains(node) ?? true }
+            }
+            self.guarantees.confined[unit.subject] = Confinement(nodes: nodes, refusal: refusal)
+        }
+    }
+
+    /// Gives the units that may use only some GPU models their turn. They reserve no nodes, and do not backfill.
+    ///
+    /// - Returns: The other units.
+    mutating func placingConfined(_ units: ArraySlice<DemandUnit>) -> ArraySlice<DemandUnit> {
+        guard !self.guarantees.confined.isEmpty else { return units }
+        let others: [DemandUnit] = units.filter { self.guarantees.confined[$0.subject] == nil }
+        let reserved: NodeBitset = self.reservedNodes(of: others)
+        self.currentShares().offer(Array(units)) { unit in
+            guard let confinement = self.guarantees.confined[unit.subject] else { return false }
+            let nodes: NodeBitset = NodeBitset(capacity: self.state.nodeCount) {
+                confinement.nodes.contains($0) && !reserved.contains($0)
+            }
+            if self.placeWhole(unit, on: nodes) { return true }
+            if !self.explainIfNothingFits(unit) { self.refuseLoan(to: unit, confinement.refusal, isFinal: false) }
+            return self.preempting([unit], on: nodes).isEmpty
+        }
+        return others[...]
+    }
+
+    /// The units for whose pods a node or a pool has devices of this model.
+    private func units(_ units: [DemandUnit], suiting model: String?) -> [DemandUnit] {
+        guard model != nil else { return units }
+        let nodes: [NodeState] = self.nodesAndTemplates(of: model, among: self.guarantees.modelByNode)
+        var suited: [PodDemand: Bool] = [:]
+        return units.filter { unit in
+            unit.pods.map { self.snapshot.pods[$0] }.contains { pod in
+                let demand: PodDemand = PodDemand(pod)
+                let suits: Bool = suited[demand] ?? (pod.usesDevices && nodes.contains(where: pod.couldUseDevices))
+                suited[demand] = suits
+                return suits
+            }
+        }
+    }
+
+    /// The units that may not start on the GPUs that these shares count.
+    private mutating func refusals(
+        ofLoansTo units: [DemandUnit], _ before: OwnerShares
+    ) -> [DemandUnit.Subject: LoanRefusal] {
         var jobPodCounts = before.podCountByJob
         var obstacles: [DemandUnit.Subject: Protection] = [:]
         // Loans that cannot be recalled must not keep another owner from its guarantee.
@@ -16,11 +92,19 @@ extension PlanningCycle {
             obstacles[unit.subject] = self.obstacleToRecall(of: unit, jobPodCounts)
             for pod in unit.pods { jobPodCounts[self.snapshot.pods[pod].controller, default: 0] += 1 }
         }
-        guard !obstacles.isEmpty else { return }
-        let (pools, present) = (self.configuration.buyableDevices, self.state.cardCount())
-        let fixed: Int = pools.isEmpty ? present : self.state.cardCount { $0.labels[NodePool.label] == nil }
+        guard !obstacles.isEmpty else { return [:] }
+        let (models, model, policy) = (self.guarantees.models, before.model, self.rules.policy)
+        let pools: [BuyableDevices] = self.configuration.buyableDevices.filter {
+            $0.templates.contains { GPUModels.model(of: $0, policy) == model }
+        }
+        let present: Int = self.state.cardCount { models[$0.name] == model }
+        let fixed: Int =
+            pools.isEmpty
+            ? present : self.state.cardCount { models[$0.name] == model && $0.labels[NodePool.label] == nil }
+        var found: [DemandUnit.Subject: LoanRefusal] = [:]
         var totals: [PodDemand: Int] = [:]
-        let nodes: [NodeState] = pools.flatMap(\.templates) + self.snapshot.nodes
+        let nodes: [NodeState] = self.nodesAndTemplates(of: model, among: self.guarantees.modelByNode)
+        let open: NodeBitset? = self.scopes().first { $0.model == model }?.nodes
         var suited: [PodDemand: Bool] = [:]
         func suitsSomeNode(_ pod: PodState) -> Bool {
             let demand: PodDemand = PodDemand(pod)
@@ -35,7 +119,9 @@ extension PlanningCycle {
             && units.contains(where: \.hasBoughtNode)
         let replicas: [PodState] =
             hasBuyers
-            ? self.snapshot.pods.filter { $0.node != nil && $0.usesDevices && $0.replica != nil && !self.hasBudget($0) }
+            ? self.snapshot.pods.filter {
+                $0.node != nil && models[$0.node] == model && $0.usesDevices && $0.replica != nil && !self.hasBudget($0)
+            }
             : []
         before.offerNominatedFirst(units.filter { obstacles[$0.subject] != nil }) { unit in
             let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
@@ -62,22 +148,24 @@ extension PlanningCycle {
                     || owed.isEmpty && self.isFormerBorrower(unit, jobPodCounts)
             else {
                 let most: Int = shares.guarantee(of: owner) + shares.unguaranteed(of: total)
-                self.refuseLoan(to: unit, hasBudget: obstacles[unit.subject] == .budget, mostThousandths: most)
+                found[unit.subject] = LoanRefusal(hasBudget: obstacles[unit.subject] == .budget, mostThousandths: most)
                 return false
             }
             // A workload that can get no room must not keep the others waiting.
             let mayMakeRoom: Bool = self.rules.goesFirst(unit.ticket) || self.mayPreemptNow(unit)
             guard
                 unit.isNominated || unit.hasBoughtNode || mayMakeRoom && members.contains(where: suitsSomeNode)
-                    || refusals.attempt(unit, in: &self.state, { PreemptionSearch.fits(unit.subject, on: &$0) })
+                    || refusals.attempt(
+                        unit, in: &self.state, { PreemptionSearch.fits(unit.subject, on: &$0, among: open) })
             else { return false }
             shares.add(size, to: owner, isFirm: true)
             if unit.ticket.standing == .awaitsNewNode { counted[owner, default: 0] += size }
             return true
         }
+        return found
     }
 
-    /// Also counts the `FirmPods` as firm.
+    /// Also counts the pods as firm that only a budget, too few retries or their gang protects.
     ///
     /// - Complexity: One pass over the pods for each plan, and one over the firm and the starting pods for each call.
     mutating func countingFirmPods(in before: OwnerShares) -> OwnerShares {
@@ -85,23 +173,34 @@ extension PlanningCycle {
         guard !self.snapshot.budgets.isEmpty || !before.podCountByJob.isEmpty || !tree.groups.isEmpty else {
             return before
         }
-        let firm: FirmPods = FirmPods(
-            pods: pods, budgets: self.snapshot.budgets, podCountByJob: before.podCountByJob, group: self.snapshot.group,
-            gang: { tree.topGroupByPod[$0] < 0 ? nil : tree.groups[tree.topGroupByPod[$0]].key })
-        let running = self.guarantees.firmPods ?? firm.all(among: pods.indices.filter { pods[$0].node != nil })
+        // A Job may have pods on several models.
+        let jobPodCounts: [ControllerKey: Int] = (before.model == nil ? before : self.sharesAfterPreemption())
+            .podCountByJob
+        let rule: TakeBackRule = TakeBackRule(.always, budgets: self.snapshot.budgets, podCountByJob: jobPodCounts)
+        let group: (PodGroupKey) -> PodGroup? = self.snapshot.group
+        func firm(among placed: [Int]) -> [Int] {
+            rule.firmPods(
+                placed, in: pods, gang: { tree.topGroupByPod[$0] < 0 ? nil : tree.groups[tree.topGroupByPod[$0]].key },
+                group: group
+            ).keys.sorted()
+        }
+        let running: [Int] = self.guarantees.firmPods ?? firm(among: pods.indices.filter { pods[$0].node != nil })
         self.guarantees.firmPods = running
         let starting = self.placedPods + self.holds.all.filter(\.cause.isBeingCleared).flatMap(\.pods)
         let gangs: Set<Int> = Set(starting.map { tree.topGroupByPod[$0] }).subtracting([-1])
         let peers: [Int] = gangs.flatMap { tree.pods(below: $0) }.filter { pods[$0].node != nil }
         let others: [Int] = running.filter { !gangs.contains(tree.topGroupByPod[$0]) }
         var shares = before
-        for pod in others + firm.all(among: starting + peers) { shares.countAsFirm(pods[pod]) }
+        for pod in others + firm(among: starting + peers) where self.runs(pod, on: before.model) {
+            shares.countAsFirm(pods[pod])
+        }
         return shares
     }
 
-    /// - Parameter most: What its owner may hold for good.
-    private mutating func refuseLoan(to unit: DemandUnit, hasBudget: Bool, mostThousandths most: Int) {
+    /// - Parameter isFinal: False if the unit may still use another model.
+    private mutating func refuseLoan(to unit: DemandUnit, _ refusal: LoanRefusal, isFinal: Bool = true) {
         let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
+        let most: Int = isFinal ? refusal.mostThousandths : .max
         self.guarantees.refused[unit.subject] = size > most ? .exceedsShare : .awaitsOwnShare
         let wait =
             size > most
@@ -109,7 +208,7 @@ extension PlanningCycle {
                 + "and can never fit in the \(most / 1000) that \(owner) may use"
             : "it waits for the share of \(owner)"
         let remedy =
-            hasBudget
+            refusal.hasBudget
             ? "take its pods out of their PodDisruptionBudget"
             : "annotate its pods with \(StopCost.consentKey): \"true\""
         let detail =
@@ -128,13 +227,11 @@ extension PlanningCycle {
             unit.pods.map { self.snapshot.pods[$0] } + self.membersBelowMinimum(of: unit).filter { !$0.isTerminating }
         // Optional workers are taken back without their head.
         if pods.allSatisfy({ !$0.usesDevices || self.isOptionalWorker($0) }) { pods = pods.filter(\.usesDevices) }
-        if pods.contains(where: self.hasBudget) { return .budget }
-        guard pods.allSatisfy(\.yieldsToGuarantees) else { return .endsWork }
-        let lacksRetries: Bool = Dictionary(grouping: pods, by: \.controller).contains { job, own in
-            let count: Int = max(own.count, own.count { $0.node == nil } + jobPodCounts[job, default: 0])
-            return own.contains { $0.lacksRetries(amongPodCount: count) }
+        var counts: [ControllerKey: Int] = [:]
+        for (job, own) in Dictionary(grouping: pods.filter { $0.jobRetries != nil }, by: \.controller) {
+            counts[job] = max(own.count, own.count { $0.node == nil } + jobPodCounts[job, default: 0])
         }
-        return lacksRetries ? .retries : nil
+        return TakeBackRule(.always, budgets: self.snapshot.budgets, podCountByJob: counts).obstacle(to: pods)
     }
 
     /// The members that have a node, if the unit's gang is below its minimum.

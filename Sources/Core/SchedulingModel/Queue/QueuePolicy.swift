@@ -26,6 +26,10 @@ package struct QueuePolicy: Hashable, Sendable {
     package var weights: [String: Double] = [:]
     /// The devices that each owner gets back from others when it needs them. An owner without an entry has none.
     package var guarantees: [String: Int] = [:]
+    /// The guarantees for each GPU model, whose sums are `guarantees`. Empty if all models count alike.
+    package private(set) var guaranteesByModel: [String: [String: Int]] = [:]
+    /// How long guaranteed work waits before it evicts borrowers. Many jobs are short, so a wait often saves an eviction.
+    package var takeBackSeconds: Int64 = 300
     /// How long a workload waits before it goes ahead of the order and reserves nodes. Nil: no workload reserves.
     package var reserveAfterSeconds: Int64?
     /// How long a pod runs before it may be preempted.
@@ -43,6 +47,17 @@ package struct QueuePolicy: Hashable, Sendable {
     }()
 
     package func owner(of pod: PodState) -> String { self.ownerLabel.flatMap { pod.labels[$0] } ?? pod.key.namespace }
+
+    /// Adds to the owner's guarantee for one GPU model.
+    package mutating func guarantee(_ count: Int, of model: String, to owner: String) {
+        self.guaranteesByModel[model, default: [:]][owner, default: 0] += count
+        self.guarantees[owner, default: 0] += count
+    }
+
+    /// The guarantees for one of `GPUModels.all`.
+    package func guarantees(of model: String?) -> [String: Int] {
+        model.map { self.guaranteesByModel[$0] ?? [:] } ?? self.guarantees
+    }
 }
 
 /// What decides whether a pending pod reserves nodes, besides its age and priority.

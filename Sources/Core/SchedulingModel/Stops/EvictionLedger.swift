@@ -29,7 +29,7 @@ package struct EvictionLedger: Sendable {
             if let protection = cause.protection(of: pod, isYoung: isYoung) { return protection }
         }
         if cause.respects.contains(.retries) {
-            let counted = pods.filter { $0.jobRetries != nil && cause.applying(to: $0) == cause }
+            let counted = pods.filter { $0.jobRetries != nil && cause.countsRetries(of: $0) }
             let later = cause.leavesRetries ? Self.lostInCrash(of: counted) : []
             if !self.jobLosses.endedJobs(byEvicting: counted + later).isEmpty { return .retries }
         }

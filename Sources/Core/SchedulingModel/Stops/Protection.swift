@@ -65,6 +65,11 @@ package enum EvictionCause: CaseIterable, Sendable {
     /// Whether a Job must still have the retries for one crash afterwards.
     var leavesRetries: Bool { self == .move || self == .guarantee }
 
+    /// Whether the pod's stop must leave its Job enough retries.
+    package func countsRetries(of pod: PodState) -> Bool {
+        self.respects.contains(.retries) && (self != .guarantee || pod.needsRetriesForTakeBack)
+    }
+
     func applying(to pod: PodState) -> EvictionCause {
         self == .guarantee && pod.stopCost.hasConsent ? .preemption : self
     }
@@ -75,6 +80,9 @@ package enum EvictionCause: CaseIterable, Sendable {
     package func protection(of pod: PodState, isYoung: Bool) -> Protection? {
         self.applying(to: pod).respects.first { protection in
             switch protection {
+            case .doNotDisrupt where self == .guarantee, .noSuccessor where self == .guarantee,
+                .endsWork where self == .guarantee, .deadline where self == .guarantee:
+                pod.obstacleToTakeBack == protection
             case .doNotDisrupt: pod.refusesDisruption
             case .notPreemptible: pod.isProtected || pod.isDaemonOrStaticPod
             case .minimumRun: isYoung
@@ -83,7 +91,6 @@ package enum EvictionCause: CaseIterable, Sendable {
             case .endsWork:
                 pod.stopCost.ownCause.kind == .ends && (pod.node != nil || pod.stopCost.ownCause != .session)
             case .localData: pod.stopCost.hasLocalData
-            case .deadline where self == .guarantee: pod.stopCost.hasJobDeadline
             case .deadline: pod.stopCost.kind == .repeats && pod.runTime.stopSeconds != nil
             case .retries, .budget, .impliedBudget: false
             }

@@ -69,6 +69,17 @@ package struct StopCost: Hashable, Sendable {
         case failsOwner
     }
 
+    /// Whether a take-back suspends the pod's Job, because evictions would use up its retries.
+    package enum Suspension: Hashable, Sendable {
+        case never
+        /// The Job runs only this pod.
+        case ofOnePod
+        /// The Job's pods are a gang that stops as a whole in any case.
+        case ofGang
+        /// The Job is not suspended, because that would also stop pods that need not stop.
+        case ofLoosePods
+    }
+
     /// The runs that a pod's predecessors have lost.
     package struct LostRuns: Hashable, Sendable {
         package private(set) var count: UInt16 = 0
@@ -105,6 +116,8 @@ package struct StopCost: Hashable, Sendable {
 
     /// Whether the pod may be stopped for another owner's guarantee, whatever that costs.
     package var hasConsent: Bool = false
+
+    package var suspension: Suspension = .never
 
     package init(_ cause: Cause) { self.ownCause = cause }
 

@@ -1,0 +1,45 @@
+import SchedulingModel
+
+/// The jobs that borrow, and so wait until other teams' guaranteed work of lower priorities has had its turn. They would
+/// otherwise take the GPUs that a take-back has just freed.
+struct DeferredBorrowers {
+    /// For each owner, the lowest priority of its waiting work that is within its guarantee.
+    private var lowestPriorities: [String: Int] = [:]
+    /// Highest priority first.
+    private var tiers: [[DemandUnit]] = []
+
+    var units: [DemandUnit] { Array(self.tiers.joined()) }
+
+    mutating func noteGuaranteed(_ unit: DemandUnit) {
+        self.lowestPriorities.merge([unit.ticket.owner: unit.priority], uniquingKeysWith: min)
+    }
+
+    /// Call it for each priority in turn, after its guaranteed work is served.
+    ///
+    /// - Parameter mustWait: False for a unit whose priority counts before guarantees.
+    /// - Returns: The units whose turn has come, by priority, highest first.
+    mutating func admit(
+        _ units: ArraySlice<DemandUnit>, priority: Int, mustWait: (DemandUnit) -> Bool
+    ) -> [ArraySlice<DemandUnit>] {
+        let owners: Set<String> = Set(self.lowestPriorities.filter { $0.value < priority }.keys)
+        guard !owners.isEmpty else { return exchange(&self.tiers, with: []).map { $0[...] } + [units] }
+        let jobs: [DemandUnit] = units.filter(mustWait)
+        // Once a priority waits, the lower ones do too.
+        guard !self.tiers.isEmpty || jobs.contains(where: { owners != [$0.ticket.owner] }) else { return [units] }
+        if !jobs.isEmpty { self.tiers.append(jobs) }
+        return [units.filter { !mustWait($0) }[...]]
+    }
+}
+
+extension PlanningCycle {
+    /// - Parameter tiers: The units of one round, by priority, highest first.
+    mutating func deferredBorrowers(among tiers: [ArraySlice<DemandUnit>]) -> DeferredBorrowers {
+        var deferred: DeferredBorrowers = DeferredBorrowers()
+        guard !self.rules.policy.guarantees.isEmpty, tiers.count > 1 else { return deferred }
+        let shares: [OwnerShares] = self.sharesOfEachModel()
+        for unit in tiers.dropFirst().joined() where unit.ticket.thousandths > 0 && !self.isForeign(unit) {
+            if shares.contains(where: { self.isGuaranteed(unit, $0) }) { deferred.noteGuaranteed(unit) }
+        }
+        return deferred
+    }
+}

@@ -1,0 +1,62 @@
+/// The facts about one pod on which `TakeBackRule` rests.
+extension PodState {
+    /// The priority of `system-cluster-critical`. Users cannot create a higher class than half of it.
+    private static let systemPriority: Int32 = 2_000_000_000
+
+    /// What keeps a take-back from ever stopping the pod, apart from budgets and the number of retries.
+    var obstacleToTakeBack: Protection? {
+        let cost: StopCost = self.stopCost
+        if self.isDaemonOrStaticPod { return .notPreemptible }
+        if cost.hasConsent { return nil }
+        if self.refusesDisruption { return .doNotDisrupt }
+        if cost.ownCause.hasNoSuccessor { return .noSuccessor }
+        let shared: StopCost.Cause? =
+            cost.sharedCause == .noRetries && self.isSuspendedForTakeBack ? nil : cost.sharedCause
+        if (shared ?? cost.ownCause).kind == .ends { return .endsWork }
+        return cost.hasJobDeadline ? .deadline : nil
+    }
+
+    /// Whether Berth may stop the pod for another owner's guarantee. Other pods borrow no guarantee.
+    package var yieldsToGuarantees: Bool { self.obstacleToTakeBack == nil }
+
+    /// Whether a take-back suspends the pod's Job and evicts nothing, which uses no retry.
+    package var isSuspendedForTakeBack: Bool {
+        self.stopCost.suspension == .ofOnePod || self.stopCost.suspension == .ofGang && self.group != nil
+    }
+
+    var needsRetriesForTakeBack: Bool { !self.stopCost.hasConsent && !self.isSuspendedForTakeBack }
+
+    /// Whether a take-back must spare the pod, because its Job would not survive the eviction of so many pods.
+    ///
+    /// - Parameter countsLost: Whether the retries that the Job has used count as unused.
+    package func lacksRetries(amongPodCount count: Int, countsLost: Bool = false) -> Bool {
+        guard let retries = self.jobRetries, self.needsRetriesForTakeBack else { return false }
+        return retries.areTooFew(toEvict: count, ofGang: self.group != nil, countsLost: countsLost)
+    }
+
+    /// Whether the pod belongs to a service or to the system. For these, a higher priority counts before guarantees.
+    package var outranksGuarantees: Bool {
+        guard self.standIn == nil else { return false }
+        if self.isDaemonOrStaticPod || self.priority >= Self.systemPriority { return true }
+        if self.key.namespace == "kube-system" || self.replica != nil { return true }
+        let cost: StopCost = self.stopCost
+        // A StatefulSet or a RayCluster may also run a job.
+        return cost.ownCause.kind == .serves
+            || self.runTime.isService && cost.ownCause != .noCheckpoints && cost.checkpointSeconds == nil
+    }
+
+    /// Whether a take-back for a lower priority spares the pod. kube-scheduler would preempt for a successor that it places.
+    package var keepsPriorityInTakeBack: Bool { self.outranksGuarantees || self.succession == .placedByOthers }
+}
+
+extension JobRetries {
+    /// Whether the Job would not survive the eviction of so many pods, and one crash after it.
+    ///
+    /// - Parameter countsLost: Whether the retries that the Job has used count as unused.
+    package func areTooFew(toEvict count: Int, ofGang isGang: Bool, countsLost: Bool = false) -> Bool {
+        let lost: Int = countsLost ? self.spentCount : 0
+        let needed: Int = count + (isGang || self.index != nil ? count : 1)
+        guard self.index != nil else { return self.evictionsLeft ?? .max < needed - lost }
+        return self.evictionsLeft ?? .max < 2 - lost || self.evictionsLeftInJob ?? .max < needed - lost * count
+    }
+}

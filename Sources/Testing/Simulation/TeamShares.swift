@@ -1,0 +1,100 @@
+import SchedulingModel
+
+/// The auditor's own count of who borrows. It shares no code with the planner's.
+struct TeamShares {
+    /// The pods that hold devices.
+    let holders: [PodState]
+    let policy: QueuePolicy
+    var nodes: [NodeName: NodeState] = [:]
+    var budgets: [DisruptionBudget] = []
+    var groups: [PodGroupKey: PodGroup] = [:]
+
+    /// Nil if all models count alike. A simulated product is the name of its model.
+    func model(of node: NodeName?) -> String? {
+        self.policy.guaranteesByModel.isEmpty
+            ? nil : node.flatMap { self.nodes[$0]?.devicePools.first?.product } ?? "other"
+    }
+
+    func pods(of team: String, on model: String?) -> [PodState] {
+        self.holders.filter { self.policy.owner(of: $0) == team && self.model(of: $0.node) == model }
+    }
+
+    func guaranteed(to team: String, on model: String?) -> Int {
+        1000 * self.policy.guarantees(of: model)[team, default: 0]
+    }
+
+    /// Whether the pod's team exceeds its guarantee for the model of the pod, or of another member of its gang.
+    ///
+    /// - Parameter leaving: Pods that do not count, unless they are the pod or its peers.
+    func borrows(_ pod: PodState, after leaving: Set<PodKey> = []) -> Bool {
+        let team: String = self.policy.owner(of: pod)
+        let own: [PodState] = [pod] + self.holders.filter { pod.group != nil && $0.group == pod.group }
+        let gone: Set<PodKey> = leaving.subtracting(own.map(\.key))
+        return Set(own.map { self.model(of: $0.node) }).contains { model in
+            self.pods(of: team, on: model).filter { !gone.contains($0.key) }.cardThousandths
+                > self.guaranteed(to: team, on: model)
+        }
+    }
+
+    /// Whether the guarantee of the pod's team is too small even for its services and firm work.
+    func borrowsWithoutJobs(_ pod: PodState, after leaving: Set<PodKey> = []) -> Bool {
+        let (team, model) = (self.policy.owner(of: pod), self.model(of: pod.node))
+        let first: [PodState] = self.pods(of: team, on: model).filter {
+            $0.fillsGuaranteeFirst(among: self.holders, self.budgets)
+                && ($0.key == pod.key || !leaving.contains($0.key))
+        }
+        return first.withoutExtraMembers(of: self.groups, self.budgets).cardThousandths
+            > self.guaranteed(to: team, on: model)
+    }
+
+    /// Whether a job of another team may evict the pod together with these.
+    func yieldsToOtherTeams(_ pod: PodState, with victims: Set<PodKey>) -> Bool {
+        !pod.usesDevices
+            || self.borrows(pod, after: victims)
+                && (!pod.fillsGuaranteeFirst(among: self.holders, self.budgets)
+                    || self.borrowsWithoutJobs(pod, after: victims))
+    }
+}
+
+extension PodState {
+    /// Whether the pod is a job's, so that its priority does not count before other teams' guarantees.
+    var isPlainJob: Bool {
+        self.stopCost.ownCause == .noCheckpoints || self.stopCost.checkpointSeconds != nil
+            || !self.runTime.isService && self.stopCost.kind != .serves
+    }
+}
+
+extension [PodState] {
+    var cardThousandths: Int { self.reduce(0) { $0 + $1.cardThousandths } }
+
+    /// Leaves out the unprotected members of jobs that their gang can do without.
+    fileprivate func withoutExtraMembers(
+        of groups: [PodGroupKey: PodGroup], _ budgets: [DisruptionBudget]
+    ) -> [PodState] {
+        Dictionary(grouping: self, by: \.group).flatMap { key, members -> [PodState] in
+            guard let gang = key.flatMap({ groups[$0] }), !gang.isEvictedWhole else { return members }
+            var members: [PodState] = members
+            let keptCount: Int = members.partition { $0.replica == nil && !$0.isProtected(among: self, budgets) }
+            return Array(members.prefix(Swift.max(keptCount, gang.minMember)))
+        }
+    }
+}
+
+extension PodState {
+    /// Whether a take-back may not stop the pod. One protected member protects its gang.
+    func isFirm(among pods: [PodState], _ budgets: [DisruptionBudget]) -> Bool {
+        let peers: [PodState] = self.group == nil ? [] : pods.filter { $0.group == self.group }
+        return ([self] + peers).contains { $0.isProtected(among: pods, budgets) }
+    }
+
+    fileprivate func isProtected(among pods: [PodState], _ budgets: [DisruptionBudget]) -> Bool {
+        if budgets.contains(where: { $0.covers(self) }) { return true }
+        let count: Int = pods.count { $0.controller == self.controller }
+        let lacksRetries: Bool = self.jobRetries?.evictionsLeft ?? .max < count + (self.group == nil ? 1 : count)
+        return !self.stopCost.hasConsent && (self.stopCost.kind == .ends || self.refusesDisruption || lacksRetries)
+    }
+
+    func fillsGuaranteeFirst(among pods: [PodState], _ budgets: [DisruptionBudget]) -> Bool {
+        self.stopCost.kind == .serves && !self.stopCost.hasConsent || self.isFirm(among: pods, budgets)
+    }
+}
