@@ -31,7 +31,8 @@ RELEASED_COMMITS = ("43bcad1", "a945453a", "5ba47329", "52bcc539")
 LAST_WITHOUT_DERIVED_RIGHTS = "5ba47329"
 RIGHTS = {
     "buyNodes": "berth-buy-nodes", "clusterAPI": "berth-cluster-api", "allocateDevices": "berth-allocate-devices",
-    "nodeClaims": "berth-node-claims", "provisioningRequests": "berth-provisioning-requests"}
+    "nodeClaims": "berth-node-claims", "provisioningRequests": "berth-provisioning-requests",
+    "suspendJobs": "berth-suspend-jobs"}
 NODE_CLAIMS = {"nodeClaims": {"nodeClass": {"group": "karpenter.k8s.aws", "kind": "EC2NodeClass", "name": "default"}}}
 CLUSTER_API = {"clusterAPI": {"namespace": "machines", "groups": [{"name": "gpu"}]}}
 REQUESTS = {"provisioningRequests": {"class": "queued-provisioning.gke.io", "namespace": "a", "maxRunSeconds": "2h"}}
@@ -198,6 +199,8 @@ class Checks:
             ({"pools": "auto"}, {"buyNodes": True, "clusterAPI": False}, providers - {"clusterAPI"}),
             ({"pools": "auto"}, {"buyNodes": False}, set()),
             ({"ownedDeviceDrivers": ["gpu.example.com"]}, {}, {"allocateDevices"}),
+            ({"queue": {"guarantees": {"a": {"H100": 8}}}}, {}, {"suspendJobs"}),
+            ({"queue": {"guarantees": {"a": 8}}}, {"suspendJobs": False}, set()),
             ({}, dict.fromkeys(RIGHTS, True), set(RIGHTS))]
         wrong = [case for case in cases if rights(self.render({"configuration": case[0], **case[1]})) != case[2]]
         self.check("rights follow from the configuration, unless a value overrides them", not wrong, wrong)

@@ -65,7 +65,11 @@ struct GuaranteeTests {
     func blockedGuarantee(consent: String, priority: Int, hasBudget: Bool, cause: String, remedy: String) {
         let budget = SmallPlan.object(
             "policy/v1/PodDisruptionBudget", "all", metadata: "namespace: a", "maxUnavailable: 0, selector: {}")
-        let running = [1, 2].map { Self.pod("r\($0)", in: "a", on: "n\($0)", consent: consent, priority: priority) }
+        // Only a priority that kube-scheduler would enforce protects a job.
+        let running = [1, 2].map {
+            Self.pod("r\($0)", in: "a", on: "n\($0)", consent: consent, priority: priority)
+                .replacing("schedulerName: berth,", with: priority > 0 ? "" : "schedulerName: berth,")
+        }
         let text = Self.explanation(beside: running + (hasBudget ? [budget] : []))
         #expect(!text.contains("Nothing to do"), "\(text)")
         #expect(["a holds 16 of 8", "a/r1", cause, remedy].allSatisfy { text.contains($0) }, "\(text)")
@@ -170,6 +174,69 @@ struct GuaranteeTests {
             "parallelism: 2, completions: 9, backoffLimit: \(limit), template: {spec: {restartPolicy: Never, "
                 + "\(SmallPlan.containers(gpus: 8))}}")
         #expect(Self.plan([job]).table.contains("AboveGuarantee") == (limit < 3))
+    }
+
+    /// A gang of two nodes, whose team is guaranteed one. Evictions would leave it too few retries for a crash.
+    private static func gangJob(metadata: String = "", spec: String = "backoffLimit: 3") -> String {
+        SmallPlan.object(
+            "batch/v1/Job", "j", metadata: "namespace: a, \(metadata)",
+            "completionMode: Indexed, parallelism: 2, completions: 2, \(spec), template: {spec: {restartPolicy: Never, "
+                + "schedulerName: berth, \(SmallPlan.containers(gpus: 8))}}")
+    }
+
+    @Test(
+        "a gang with too few retries borrows if Berth may suspend its Job",
+        arguments: [
+            ("", "backoffLimit: 3", true), ("", "backoffLimit: 1", true), ("", "backoffLimit: 0", false),
+            ("", "backoffLimit: 3, activeDeadlineSeconds: 7200", false),
+            (
+                "ownerReferences: [{apiVersion: batch/v1, kind: CronJob, name: c, uid: c, controller: true}]",
+                "backoffLimit: 3", true
+            ),
+            (
+                "ownerReferences: [{apiVersion: a.io/v1, kind: Flow, name: f, uid: f, controller: true}]",
+                "backoffLimit: 3", false
+            ),
+        ])
+    func suspendableJob(metadata: String, spec: String, borrows: Bool) {
+        let plan = Self.plan([Self.gangJob(metadata: metadata, spec: spec)])
+        #expect(plan.placed.count == (borrows ? 2 : 0), "\(plan.table)")
+        #expect(plan.table.contains("AboveGuarantee") == !borrows, "\(plan.table)")
+    }
+
+    private static func planWithModels(_ pods: [String], _ guarantees: String) -> SmallPlan {
+        let nodes: [String] = [("h", "NVIDIA-H100-80GB-HBM3"), ("l", "NVIDIA-L4"), ("s", "NVIDIA-L40S")].map {
+            SmallPlan.node($0, labels: "nvidia.com/gpu.product: \($1)")
+        }
+        return SmallPlan(nodes + pods, configuration: "queue: {guarantees: {\(guarantees)}}", atSeconds: 1000)
+    }
+
+    @Test("work counts for the model on which it runs, and a take-back frees the guaranteed model")
+    func models() {
+        let running = ["h", "l", "s"].map { (node: String) in Self.pod("on-\(node)", in: "a", on: node, consent: "true")
+        }
+        let table = Self.planWithModels(running + [Self.pod("new", in: "b")], "a: {h100: 8}, b: {L4: 8}").table
+        let lines = [
+            "a holds 8 of 8 H100\n", "a holds 8 of 0 L4, 8 borrowed", "8 of 0 NVIDIA-L40S", "b holds 0 of 8 L4",
+        ]
+        #expect((lines + ["evicts a/on-l"]).allSatisfy { table.contains($0) }, "\(table)")
+        #expect(!table.contains("GuaranteesMixModels"))
+    }
+
+    @Test("work that cannot be stopped takes its own model, then one that is guaranteed to no team, and then waits")
+    func firmWorkByModel() {
+        let plan = Self.planWithModels([1, 2, 3].map { Self.pod("p\($0)", in: "a") }, "a: {L4: 8}, b: {H100: 8}")
+        #expect(plan.placed == ["p1": "l", "p2": "s"], "\(plan.table)")
+        #expect(plan.table.contains("AboveGuarantee"), "\(plan.table)")
+    }
+
+    @Test("an unknown model gets a warning that lists the cluster's, and mixed forms get an error")
+    func wrongModels() {
+        let table = Self.planWithModels([Self.pod("p", in: "a")], "a: {A100: 8, L4: 9}").table
+        #expect(table.contains("A100, but the nodes have NVIDIA-H100-80GB-HBM3, NVIDIA-L4, NVIDIA-L40S"), "\(table)")
+        #expect(table.contains("add up to 9 L4, but the cluster has 8"), "\(table)")
+        let error = Self.planWithModels([], "a: {L4: 8}, b: 8").standardError
+        #expect(error.contains("guarantees.b") && error.contains("a number for each GPU model"), "\(error)")
     }
 
     @Test("beside a pool, a node is bought for a bare pod of a team without a guarantee")

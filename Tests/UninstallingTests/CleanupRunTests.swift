@@ -64,6 +64,22 @@ struct CleanupRunTests {
         return try await run.respond(from: self.client)
     }
 
+    @Test(
+        "a Job is resumed only if Berth's mark names it and its suspension",
+        arguments: [("own", 2, false), ("own", 0, true), ("copied", 2, true)])
+    func suspendedJob(uid: String, generation: Int, staysSuspended: Bool) async throws {
+        let jobs = ResourcePath(apiVersion: "batch/v1", plural: "jobs", namespace: "default")
+        let path = ResourcePath(apiVersion: "batch/v1", plural: "jobs", namespace: "default", name: "j")
+        let template = "template: {spec: {restartPolicy: Never, containers: [{name: c, image: i}]}}"
+        let job = try await self.client.create(Self.tree("{metadata: {name: j}, spec: {\(template)}}"), in: jobs)
+        let mark = "\(uid == "own" ? job.root["metadata"]?["uid"]?.string ?? "" : uid)/\(generation)"
+        try await self.client.patch(
+            path, .merge, Self.tree("{metadata: {annotations: {berth.dev/suspended: \(mark)}}, spec: {suspend: true}}"))
+        #expect(try await self.run().standardOutput.contains("job default/j: removed"))
+        #expect(try await self.read(path, "spec", "suspend") == .boolean(staysSuspended))
+        #expect(try await self.read(path, "metadata", "annotations", "berth.dev/suspended") == nil)
+    }
+
     @Test("a pod loses Berth's gate, nomination and condition, and keeps those of others")
     func pods() async throws {
         try await self.pod(

@@ -86,7 +86,7 @@ extraVolumeMounts: []
 
 # Lets Berth buy nodes for the pools of `configuration`.
 buyNodes: false
-# Rights on Karpenter's NodeClaims. `auto` follows from the configuration; `true` and `false` override that, as in the next three.
+# Rights on Karpenter's NodeClaims. `auto` follows from the configuration; `true` and `false` override that, as in the next four.
 nodeClaims: auto
 # Rights on ProvisioningRequests.
 provisioningRequests: auto
@@ -94,6 +94,8 @@ provisioningRequests: auto
 clusterAPI: auto
 # Rights to allocate the devices of `ownedDeviceDrivers`.
 allocateDevices: auto
+# The right to suspend Jobs, so that those with few retries can borrow under `queue.guarantees`.
+suspendJobs: auto
 
 # Like `packGPUs`, but only for gangs, see docs/guides/advanced-placement.md.
 holdGangs: false

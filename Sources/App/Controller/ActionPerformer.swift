@@ -37,6 +37,9 @@ struct ActionPerformer: Sendable {
                 try await self.client.evict(target.key.namespace, target.key.name, uid: target.uid, isDryRun: true)
                 return .succeeded
             }
+        case .evict(_, let reason) where action.suspendsJob:
+            return await Self.result { () async throws(KubernetesError) in try await self.suspendJob(of: target, reason)
+            }
         case .evict(_, let reason):
             return await Self.result { () async throws(KubernetesError) in
                 try await self.evict(target, reason, loss)

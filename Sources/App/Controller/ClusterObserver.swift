@@ -42,6 +42,13 @@ final class ClusterObserver {
         ClusterObserver(configuration: self.configuration, buysNodes: self.buysNodes, isDryRun: self.isDryRun)
     }
 
+    /// The same for a controller that may not suspend Jobs.
+    func withoutSuspensions() -> ClusterObserver {
+        var configuration: BerthConfiguration = self.configuration
+        configuration.maySuspendJobs = false
+        return ClusterObserver(configuration: configuration, buysNodes: self.buysNodes, isDryRun: self.isDryRun)
+    }
+
     /// The number of objects or fields in the cluster that cannot be used.
     var findingCount: Int { self.importer.findingCount + self.poolFindingCount }
 

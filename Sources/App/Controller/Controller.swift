@@ -64,6 +64,7 @@ public actor Controller {
     /// What the last plan found missing on existing nodes, compared with their pools' settings.
     var shortfalls = RepeatFilter<OfferingShortfall>()
     var spending = SpendMeter()
+    var suspendedJobs: SuspendedJobs = SuspendedJobs()
     var activity = ActivityRecorder()
     var isStopping = false
     /// The task that watches and leads, until the controller stops or etcd is restored.
@@ -143,6 +144,7 @@ public actor Controller {
     /// allows, and releases the lease.
     public func run() async throws(KubernetesError) {
         let served = try await PlanningResources(servedBy: self.client)
+        if try await !self.hasRightToSuspendJobs() { self.observer = self.observer.withoutSuspensions() }
         var paths = await served.paths + self.requestPaths(among: served)
         if self.buysNodes { paths.append(LaunchClaimObject.collection(self.options.leaseNamespace)) }
         self.paths = paths
@@ -219,6 +221,7 @@ public actor Controller {
         self.wake?.cancel()
         self.importDue?.task.cancel()
         self.takeover?.cancel()
+        self.suspendedJobs.round?.cancel()
         let running: [Task<Void, Never>] =
             Array(self.calls.tasks.values) + Array(self.records.tasks.values)
             + [self.reporting.round, self.cleaning, self.health.round, self.placeholders.round].compactMap(\.self)
@@ -326,6 +329,8 @@ public actor Controller {
         self.options.onChanges?(events)
         self.noteWork(watch, .imports)
         self.apply(events)
+        self.noteSuspendedJobs(in: changes)
+        self.resumeJobs()
         // This replica may become the leader before its first import. If so, audit the running pods now.
         if self.loop.isLeader, case .observed? = events.first {
             for record in PodRecord.present(in: self.loop) { self.journal.audit(record) }
@@ -388,7 +393,8 @@ public actor Controller {
                 self.journal.log(.info, "leading", [("identity", self.options.identity)])
                 self.journal.auditLeadership(of: self.options.identity)
                 for record in PodRecord.present(in: self.loop) { self.journal.audit(record) }
-                return self.apply(.leadershipGained)
+                self.apply(.leadershipGained)
+                return self.resumeJobs()
             } catch {
                 self.journal.log(.warning, "cannot lead yet: the cluster cannot be listed", [("error", "\(error)")])
                 try? await Task.sleep(for: self.options.leaseDuration / 15)

@@ -15,7 +15,7 @@ package struct CleanupRun: Sendable {
     /// Waits until a running controller must have renewed its lease, which it does every two seconds.
     var waitForRenewal: @Sendable () async -> Void = { try? await Task.sleep(for: .seconds(5)) }
 
-    /// How often the patch of a node is tried while other components change the node.
+    /// How often the patch of a node or Job is tried while other components change it.
     private static let attemptLimit = 5
     private static let parallelCalls = 8
 
@@ -42,6 +42,7 @@ package struct CleanupRun: Sendable {
         }
         let nodes = try await client.list(.nodes).objects.sorted { $0.key < $1.key }
         let pods = try await client.list(.pods).objects.sorted { $0.key < $1.key }
+        let jobs: [ManifestObject] = try await Self.jobs(client)
         var busy = Set(pods.compactMap(\.nodeOfGPUWork))
         let claims = try await client.list(
             LaunchClaimObject.collection(self.namespace), ListSelection(labelSelector: LaunchClaimObject.label)
@@ -67,6 +68,7 @@ package struct CleanupRun: Sendable {
         // Nodes come before waiting pods, so that these find them without taints.
         results += await self.perform(nodes.compactMap { CleanupStep(node: $0, busy: busy) }, busy, client)
         results += await self.perform(pods.compactMap { CleanupStep(pod: $0, gate: self.gate) }, busy, client)
+        results += await self.perform(jobs.compactMap(CleanupStep.init(job:)), busy, client)
         var lines = results.filter { $0.error == nil }.map { $0.step.line(isDryRun: self.isDryRun) }
         if results.isEmpty { lines = ["No pod or node has a gate, nomination or taint of Berth."] }
         lines += Remains.pods(pods) + Remains.protectedNodes(nodes, busy: busy) + Remains.machines(claims, nodes: nodes)
@@ -80,6 +82,16 @@ package struct CleanupRun: Sendable {
         return CommandResponse(
             standardOutput: SafeText.lines(lines), standardError: SafeText.lines(warnings + errors),
             status: errors.isEmpty ? .success : .unavailable)
+    }
+
+    /// Empty if the caller may not list Jobs, like the Job of `helm uninstall` for a Berth that could not suspend any.
+    private static func jobs(_ client: KubernetesClient) async throws(KubernetesError) -> [ManifestObject] {
+        do throws(KubernetesError) {
+            return try await client.list(JobSuspension.jobs).objects.sorted { $0.key < $1.key }
+        } catch {
+            guard error.status?.isFinal == true else { throw error }
+            return []
+        }
     }
 
     /// The leases of controllers in any namespace, because the user may have named the wrong one.
@@ -172,12 +184,15 @@ package struct CleanupRun: Sendable {
                 failure = error
             }
         }
-        if failure?.status?.code == 409, step.path.plural == "nodes", attempt < Self.attemptLimit {
+        if failure?.status?.code == 409, step.path.plural != "pods", attempt < Self.attemptLimit {
             do throws(KubernetesError) {
-                let node = ManifestObject(
-                    apiVersion: "v1", kind: "Node", value: try await client.get(step.path).root,
-                    origin: ManifestOrigin(file: step.path.target))
-                guard let newest = CleanupStep(node: node, busy: busy) else { return nil }
+                let isNode: Bool = step.path.plural == "nodes"
+                let object = ManifestObject(
+                    apiVersion: step.path.apiVersion, kind: isNode ? "Node" : "Job",
+                    value: try await client.get(step.path).root, origin: ManifestOrigin(file: step.path.target))
+                guard let newest = isNode ? CleanupStep(node: object, busy: busy) : CleanupStep(job: object) else {
+                    return nil
+                }
                 return await Self.perform(newest, busy, client, attempt: attempt + 1)
             } catch { failure = error }
         }

@@ -1,11 +1,12 @@
 import ClusterImport
+import ClusterReading
 import ControlLoop
 import KubernetesAPI
 import KubernetesClient
 import LoopImport
 import SchedulingModel
 
-/// The changes of one pod or node. Most remove what Berth has left there.
+/// The changes of one pod, node or Job. Most remove what Berth has left there.
 struct CleanupStep {
     struct Patch {
         let path: ResourcePath
@@ -86,6 +87,15 @@ struct CleanupStep {
         }
         if self.parts.isEmpty { return nil }
         self.patches = [Patch(path: self.path, kind: .merge, body: body)]
+    }
+
+    /// Nil unless the Job has Berth's mark of a suspension.
+    init?(job: ManifestObject) {
+        guard JobSuspension.isMarked(job) else { return nil }
+        self.title = "job \(job.key.namespace)/\(job.key.name)"
+        self.path = JobSuspension.path(job.key.namespace, job.key.name)
+        self.parts = [JobSuspension.isSuspendedByBerth(job) ? "suspension" : JobSuspension.annotation]
+        self.patches = [Patch(path: self.path, kind: .merge, body: JobSuspension.ending(job))]
     }
 
     init(deletingPlaceholder pod: ManifestObject) {

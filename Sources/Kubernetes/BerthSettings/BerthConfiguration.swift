@@ -29,6 +29,8 @@ public struct BerthConfiguration: Hashable, Sendable {
     public var preemption = Preemption.enabled
     public var nominations = Nominations.released
     package var queue = QueuePolicy.standard
+    /// Whether a take-back may suspend Jobs. Not a setting: the controller clears it if it lacks the right.
+    package var maySuspendJobs: Bool = true
     /// The node pools to buy from for pending pods.
     public var pools: [PoolSettings] = []
     /// Whether the pools are derived from the cluster's own objects (`pools: auto`).

@@ -44,5 +44,8 @@ except that an upgrade does not grant a right that the installed release needs a
 {{- end }}
 {{- $_ := set $rights $name $value }}
 {{- end }}
+{{- /* This right buys nothing, so an upgrade grants it too. */}}
+{{- $hasGuarantees := not (empty (dig "guarantees" nil (dig "queue" nil (.Values.configuration | default dict) | default dict))) }}
+{{- $_ := set $rights "suspendJobs" (ternary .Values.suspendJobs $hasGuarantees (kindIs "bool" .Values.suspendJobs)) }}
 {{- toJson $rights }}
 {{- end }}

@@ -16,6 +16,16 @@ extension ClusterEvent {
             isWarning: true, action: "Evicting")
     }
 
+    /// The event for a pod that Berth has stopped by suspending its Job.
+    init(stopped target: PodTarget, bySuspending job: String, _ reason: EvictionReason) {
+        self.init(
+            apiVersion: "v1", kind: "Pod", namespace: target.key.namespace, name: target.key.name, uid: target.uid,
+            reason: "Evicted",
+            note: reason.sentence(fault: nil)
+                + ". Berth suspends and resumes Job \(job), which uses none of its retries",
+            isWarning: true, action: "Evicting")
+    }
+
     /// The event for a pod that starts on borrowed GPUs.
     init(aboveGuarantee target: PodTarget) {
         self.init(
@@ -99,7 +109,7 @@ extension EvictionReason {
         case .leavesSpot(let node):
             "the cloud reclaims spot machines like node \(node), so one replica of the service moves off spot"
         case .moved(let gang):
-            "moved so that gang \(gang) can start on close nodes; a node is kept for the pod's replacement"
+            "moved so that \(gang) can start, or get closer nodes; a node is kept for the pod's replacement"
         case .gangMoves(let gang, let node):
             "\(cause(node)); gang \(gang) has pods there and starts again as a whole"
         }

@@ -163,6 +163,8 @@ extension IncrementalImporter {
         }
         let parents = Dictionary(resolution.groups.map { ($0.key, $0.parent) }) { $1 }
         var used: Set<PodGroupKey> = []
+        let memberCount: Int = gang.members.count { $0.state?.isTerminating == false }
+        let isRigid: Bool = resolution.groups.count == 1 && resolution.groups[0].minMember >= max(2, memberCount)
         for pod in gang.members {
             guard let state = pod.state else { continue }
             let membership = state.schedulingPhase.countsForGangs ? resolution.memberships[pod.key] : nil
@@ -172,6 +174,9 @@ extension IncrementalImporter {
             cost.peerLoss = pod.peerAnswer == .goesOn ? .goesOn : lossOfGang
             let stopsAlone = membership.map { cost.peerLoss == .goesOn && optional.contains($0.group) } ?? true
             cost.sharedCause = !stopsAlone && cause.kind > cost.ownCause.kind ? cause : pod.causeOfJob
+            if cost.suspension == .ofGang || cost.suspension == .ofLoosePods {
+                cost.suspension = isRigid && membership != nil ? .ofGang : .ofLoosePods
+            }
             guard state.group != membership?.group || state.rank != membership?.rank || state.stopCost != cost else {
                 continue
             }

@@ -52,15 +52,16 @@ def parts_of_cards(plan):
 
 def loans(plan):
     own = pod('a/own', 8, 'n0')
-    for spec, borrows in [
-        ({}, True),
-        ({'backoffLimit': 1}, False),
-        ({'activeDeadlineSeconds': 86400}, False),
-        ({'activeDeadlineSeconds': 3600, 'backoffLimit': 0}, True),
+    for spec, borrows, stops in [
+        ({}, True, True),
+        ({'backoffLimit': 1}, True, True),
+        ({'backoffLimit': 0}, False, False),
+        ({'activeDeadlineSeconds': 86400}, False, False),
+        ({'activeDeadlineSeconds': 3600, 'backoffLimit': 0}, True, False),
     ]:
         yield f'a Job with {spec} borrows: {borrows}', ('a/j' in plan(own + job('a/j', 8, **spec)).placed) == borrows
         stopped = victims(plan(own + job('a/j', 8, 'n1', **spec) + job('b/next', 8)))
-        yield f'a Job with {spec} is stopped: {not spec}', bool(stopped) == (not spec)
+        yield f'a Job with {spec} is stopped: {stops}', bool(stopped) == stops
     yield 'a former borrower starts its last try', 'c/j' in plan(job('c/j', 8, failed=6)).placed
     new, selector = replicas(1, 8, None, version='v2'), {'matchLabels': {'app': 'chat'}}
     template = {'metadata': {'labels': {'app': 'chat'}}, 'spec': {'containers': new[0]['spec']['containers']}}

@@ -23,6 +23,8 @@ struct JobEvictionRules: Equatable {
     let containerRestartLimit: Int?
     /// The retries that are left, if a crash uses them and an eviction does not.
     let retriesOnlyForCrashes: Int?
+    /// Whether no other controller sets the Job's `suspend`. A CronJob leaves its Jobs alone.
+    let isOnItsOwn: Bool
 
     /// Nil if `managedBy` names a controller other than the built-in Job controller, because its rules are unknown.
     ///
@@ -41,6 +43,7 @@ struct JobEvictionRules: Equatable {
         self.retriesOnlyForCrashes =
             outcome == .isIgnored && countsCrashes ? max(0, policy.backoffLimit - job.status.failedCount) : nil
         self.jobSet = job.metadata.controller.flatMap { $0.kind == "JobSet" ? $0.name : nil }
+        self.isOnItsOwn = job.metadata.controller.map { $0.kind == "CronJob" } ?? true
         let left: Int? =
             switch outcome {
             case .isIgnored: nil

@@ -27,6 +27,14 @@ extension OwnedPod {
         return left < min(8 / state.deviceCount, self.jobRules?.parallelism ?? 1)
     }
 
+    /// Whether the eviction of all the Job's pods would leave too few retries, and Berth may suspend the Job instead.
+    var suspension: StopCost.Suspension {
+        guard let rules = self.jobRules, rules.isOnItsOwn, !self.pod.isLauncher,
+            self.jobRetries?.areTooFew(toEvict: rules.parallelism, ofGang: true) == true
+        else { return .never }
+        return rules.parallelism == 1 ? .ofOnePod : .ofLoosePods
+    }
+
     var ofJob: StopCost.Cause {
         guard let retries = self.jobRetries else { return self.unknown }
         if retries.evictionsLeft == 0, self.jobRules?.failsByRule == true {

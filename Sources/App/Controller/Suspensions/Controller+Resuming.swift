@@ -1,0 +1,90 @@
+import ClusterImport
+import ClusterReading
+import ControlLoop
+import KubernetesAPI
+import KubernetesClient
+import SchedulingModel
+
+/// The Jobs that have Berth's mark of a suspension. They follow from the cluster, so a new leader finds them again.
+struct SuspendedJobs {
+    fileprivate var keys: Set<ManifestObject.Key> = []
+    /// The task that resumes them.
+    fileprivate(set) var round: Task<Void, Never>?
+}
+
+/// Resumes each Job that a take-back has suspended, as soon as its pods have been deleted. Its new pods wait in the queue.
+extension Controller {
+    /// The pause before a failed patch is repeated.
+    private static let resumePause: Duration = .seconds(2)
+
+    /// Whether Berth may suspend Jobs. Only asked if there are guarantees; a dry run plans as if it might.
+    func hasRightToSuspendJobs() async throws(KubernetesError) -> Bool {
+        guard !self.configuration.queue.guarantees.isEmpty, !self.options.isDryRun else { return true }
+        let path: ResourcePath = ResourcePath(apiVersion: "authorization.k8s.io/v1", plural: "selfsubjectaccessreviews")
+        for verb in ["get", "patch"] {
+            let review: JSONTree = [
+                "apiVersion": "authorization.k8s.io/v1", "kind": "SelfSubjectAccessReview",
+                "spec": ["resourceAttributes": ["verb": .string(verb), "group": "batch", "resource": "jobs"]],
+            ]
+            do throws(KubernetesError) {
+                if try await self.client.create(review, in: path).root["status"]?["allowed"]?.boolean == true {
+                    continue
+                }
+            } catch {
+                guard error.status?.isFinal == true else { throw error }
+            }
+            self.journal.log(
+                .info, "no right to suspend Jobs, so those with few retries do not borrow", [("verb", verb)])
+            return false
+        }
+        return true
+    }
+
+    func noteSuspendedJobs(in changes: ClusterCache.Changes) {
+        for job in changes.objects
+        where job.kind == "Job" && job.apiVersion == "batch/v1" && JobSuspension.isMarked(job) {
+            self.suspendedJobs.keys.insert(job.key)
+        }
+    }
+
+    /// Call it after each import, and when this replica begins to lead.
+    func resumeJobs() {
+        guard self.suspendedJobs.round == nil, !self.jobsToResume().isEmpty else { return }
+        self.suspendedJobs.round = Task {
+            while case let jobs = self.jobsToResume(), !jobs.isEmpty, !Task.isCancelled {
+                var hasFailed: Bool = false
+                for job in jobs where await !self.resume(job) { hasFailed = true }
+                if hasFailed { try? await Task.sleep(for: Self.resumePause) }
+            }
+            self.suspendedJobs.round = nil
+        }
+    }
+
+    private func jobsToResume() -> [ManifestObject] {
+        guard !self.suspendedJobs.keys.isEmpty, self.loop.isLeader, !self.isStopping else { return [] }
+        let marked: [ManifestObject] = self.suspendedJobs.keys.sorted().compactMap {
+            self.cache.object(JobSuspension.jobs, $0)
+        }.filter(JobSuspension.isMarked)
+        self.suspendedJobs.keys = Set(marked.map(\.key))
+        return marked.filter(JobSuspension.isOver)
+    }
+
+    /// - Returns: False if the patch must be repeated.
+    private func resume(_ job: ManifestObject) async -> Bool {
+        self.suspendedJobs.keys.remove(job.key)
+        let name: String = "\(job.key.namespace)/\(job.key.name)"
+        do throws(KubernetesError) {
+            try await self.client.fenced(by: self.election.fence).patch(
+                JobSuspension.path(job.key.namespace, job.key.name), .merge, JobSuspension.ending(job))
+            if JobSuspension.isSuspendedByBerth(job) { self.journal.log(.info, "Job resumed", [("job", name)]) }
+            return true
+        } catch {
+            guard error.status?.code != 404 else { return true }
+            if error.status?.code != 409 {
+                self.journal.log(.warning, "Job not resumed", [("job", name), ("error", "\(error)")])
+            }
+            self.suspendedJobs.keys.insert(job.key)
+            return false
+        }
+    }
+}
