@@ -122,7 +122,7 @@ extension PlanReport {
             lines += ["", "\(style.good("Planned on a node that is starting")): \(node)"]
         } else if let node = self.newNodes[pending.pod] {
             lines += ["", "\(style.good("Planned on a new node")): \(node)"]
-        } else if self.blockedGuarantee(of: pending) != nil || self.moveText(for: pending.group) != nil,
+        } else if self.blockedGuarantee(of: pending) != nil || self.moveText(for: pending.gangForMoves) != nil,
             let advice = self.wayOut(of: pending)
         {
             lines += ["", style.good("Fix"), "  \(advice)"]

@@ -5,7 +5,7 @@ extension PlanReport {
     private static let listedMoveLimit: Int = 16
 
     /// For example `Berth moves 2 pods`. Nil if it moves none for the gang.
-    func moveText(for gang: PodGroupKey?) -> String? {
+    func moveText(for gang: PodGroupKey) -> String? {
         self.gangMoves.first { $0.gang == gang }.map { "Berth moves \(AmountText.count($0.steps.count, "pod"))" }
     }
 
@@ -14,7 +14,7 @@ extension PlanReport {
         for move in self.gangMoves {
             guard let step = move.steps.first(where: { $0.pod == pod }) else { continue }
             let isHidden: Bool = self.isConfined && move.gang.namespace != pod.namespace
-            return "Berth moves it to \(step.to), for " + (isHidden ? "a gang" : "gang \(move.gang)")
+            return "Berth moves it to \(step.to), for " + (isHidden ? "a \(move.noun)" : "\(move.noun) \(move.gang)")
         }
         return nil
     }
@@ -31,16 +31,22 @@ extension PlanReport {
             + self.gangMoves.flatMap { move in
                 var columns = AlignedColumns()
                 columns.add("without moves", self.outcome(move.before))
-                columns.add("with moves", self.outcome(move.after))
+                columns.add("with moves", self.outcome(after: move))
                 for step in move.steps.prefix(Self.listedMoveLimit) {
                     columns.add("move", "\(step.pod) from \(step.from) to \(step.to)")
                 }
                 if case let rest = move.steps.count - Self.listedMoveLimit, rest > 0 {
                     columns.add("", "and \(rest) more; see -o json")
                 }
-                return ["  Berth first moves \(AmountText.count(move.steps.count, "pod")) for gang \(move.gang)"]
+                return [
+                    "  Berth first moves \(AmountText.count(move.steps.count, "pod")) for \(move.noun) \(move.gang)"
+                ]
                     + columns.lines(indentation: 6)
             }
+    }
+
+    private func outcome(after move: GangMove) -> String {
+        move.after.map(self.outcome) ?? "it starts on " + AmountText.list(move.places.map(\.node.rawValue))
     }
 
     private func outcome(_ placement: GroupPlacement?) -> String {
@@ -56,10 +62,10 @@ extension PlanReport {
     }
 
     private func value(of move: GangMove) -> ReportValue {
-        func value(_ placement: GroupPlacement?) -> ReportValue {
+        func value(_ placement: GroupPlacement?, _ message: String) -> ReportValue {
             .object([
                 .init("allReduce", placement?.allReduce.map(Self.value(of:)) ?? .null),
-                .init("message", .string(self.outcome(placement))),
+                .init("message", .string(message)),
             ])
         }
         let steps = move.steps.map { step in
@@ -71,7 +77,16 @@ extension PlanReport {
         return .object([
             .init("group", .string(move.gang.description)),
             .init("nodes", .strings(Set(move.places.map(\.node.rawValue)).sorted())),
-            .init("pods", .array(steps)), .init("before", value(move.before)), .init("after", value(move.after)),
+            .init("pods", .array(steps)), .init("before", value(move.before, self.outcome(move.before))),
+            .init("after", value(move.after, self.outcome(after: move))),
         ])
     }
+}
+
+extension GangMove {
+    fileprivate var noun: String { self.after == nil ? "pod" : "gang" }
+}
+
+extension PendingPod {
+    var gangForMoves: PodGroupKey { PodGroupKey(movingFor: self.pod, in: self.group) }
 }

@@ -48,7 +48,7 @@ extension PlanReport {
         if entry.start == .unknown(.doesNotFit), entry.pods.contains(where: self.podsWithPlaceholders.contains) {
             return .unknown(.awaitsNewNode)
         }
-        if self.gangMoves.contains(where: { $0.gang == entry.group }) { return .unknown(.awaitsTermination) }
+        if self.gangMoves.contains(where: { $0.gang == entry.gangForMoves }) { return .unknown(.awaitsTermination) }
         guard [.unknown(.doesNotFit), .unknown(.heldForGood)].contains(entry.start),
             let unserved = entry.pods.first.flatMap({ self.purchases?.unserved($0) }),
             unserved.reason == .spendLimitReached || !unserved.fullPools.isEmpty
@@ -77,7 +77,7 @@ extension PlanReport {
 
     /// - Parameter now: Nil for a text that is read later.
     private func startText(of entry: QueueEntry, atSeconds now: Int64?) -> String {
-        if let move = self.moveText(for: entry.group) { return "after \(move)" }
+        if let move = self.moveText(for: entry.gangForMoves) { return "after \(move)" }
         let start = self.start(of: entry)
         let text = WaitText.start(start, likelySeconds: entry.likelySeconds, atSeconds: now)
         if case .unknown = start { return text }

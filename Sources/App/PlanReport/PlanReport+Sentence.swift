@@ -43,7 +43,7 @@ extension PlanReport {
         }
         let fix: String? =
             self.needsOnlyToWait(pending) ? nil : self.reasons.fixMessage(pending).map { $0 + self.whyNoMove(pending) }
-        let move: String? = self.moveText(for: pending.group).map { "wait while \($0) out of its way" }
+        let move: String? = self.moveText(for: pending.gangForMoves).map { "wait while \($0) out of its way" }
         guard let first = move ?? self.blockedGuarantee(of: pending)?.advice else { return fix }
         return first + (fix.map { "; or \($0)" } ?? "")
     }

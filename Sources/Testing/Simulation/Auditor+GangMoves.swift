@@ -19,13 +19,14 @@ extension Auditor {
     }
 
     static func fault(ofMoving pods: [PodState], for gang: PodGroupKey, in snapshot: ClusterSnapshot) -> String? {
-        let wanted = Set(snapshot.pods.filter { $0.group == gang && $0.node == nil }.compactMap(\.nominatedNode))
+        func isMember(_ pod: PodState) -> Bool { PodGroupKey(movingFor: pod.key, in: pod.group) == gang }
+        let wanted = Set(snapshot.pods.filter { isMember($0) && $0.node == nil }.compactMap(\.nominatedNode))
         guard pods.compactMap(\.node).contains(where: wanted.contains) else {
             return "the move of \(pods[0].key) does not help gang \(gang)"
         }
         var kept = snapshot.pods.filter { $0.standIn?.cause == .moved }
         var residents = Dictionary(grouping: snapshot.pods.filter { !$0.isTerminating }) {
-            $0.node ?? ($0.group == gang ? $0.nominatedNode : nil)
+            $0.node ?? (isMember($0) ? $0.nominatedNode : nil)
         }
         for pod in pods {
             let place = kept.firstIndex { standIn in

@@ -55,7 +55,9 @@ extension ControlLoop {
         if hasSamePools { self.templates.adoptLessons(of: memory.templates) }
         let check: BasisCheck = BasisCheck(basis, hasSamePools: hasSamePools, self.view, now)
         self.moves.forGangs.endDelay(of: memory.searchedGangs)
+        self.moves.forGangs.turns = memory.moves.forGangs.turns
         if !memory.searchedGangs.isEmpty { self.outbox.requestCycle() }
+        if self.moves.forGangs.turns.leftCount > 0 { self.requestAnalysis() }
         var isStale = false
         for step in survey.steps {
             var proposal: Proposal? = check.revised(step, self.view)

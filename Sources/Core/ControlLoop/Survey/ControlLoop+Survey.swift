@@ -35,8 +35,9 @@ extension ControlLoop {
         guard self.isLeader else {
             var decision = self.previewPurchases(plan, snapshot, now)
             if self.configuration.isDryRun {
-                decision.gangMove = self.moves.forGangs.survey(
-                    plan, snapshot, on: self.compiled, bought: decision, view)
+                var moves: MovesForGangs = self.moves.forGangs
+                decision.gangMove = moves.survey(
+                    plan, snapshot, on: self.compiled, bought: decision, isNews: true, view)
             }
             return CapacitySurvey(decision: decision)
         }
@@ -47,7 +48,7 @@ extension ControlLoop {
         do throws(RefusedPlan) {
             decision = try draft.survey(plan, snapshot, isNews: isNews)
             if let move = draft.loop.moves.forGangs.survey(
-                plan, snapshot, on: self.compiled, bought: decision, draft.view)
+                plan, snapshot, on: self.compiled, bought: decision, isNews: isNews, draft.view)
             {
                 let places = move.steps.map { Assignment(pod: $0.pod, node: $0.to) }
                 draft.add([.move(Move(purpose: .gang, places: places, room: move))])

@@ -1,14 +1,16 @@
 import PlacementSolver
 package import SchedulingModel
 
-/// Searches for running jobs whose move lets a gang start, or start in the fewest racks.
+/// Searches for running jobs whose move lets a gang start, or start in the fewest racks. A single pod is a gang of one.
 ///
 /// The jobs leave the domains from which the fewest devices must go. Each is smaller than the gang or spread already, and
 /// together they are no larger. All must fit elsewhere at once, and a close gang stays close.
 package struct MoveSearch {
     /// The gang for which room is made.
     private struct Need {
-        let top: Int
+        let gang: PodGroupKey
+        /// Nil for a single pod.
+        let top: Int?
         /// The members without a node before the plan.
         let pods: [Int]
         /// The largest member.
@@ -66,7 +68,15 @@ package struct MoveSearch {
     /// - Parameter mayGo: Whether the pods of one job may be moved together.
     /// - Complexity: A pass over the nodes and their pods, and one placement for each moved job.
     package mutating func move(for gang: PodGroupKey, mayGo: ([PodState]) -> Bool) -> GangMove? {
-        guard let need = self.need(of: gang) else { return nil }
+        self.need(of: gang).flatMap { self.move(for: $0, mayGo: mayGo) }
+    }
+
+    /// The same for a waiting pod without a gang.
+    package mutating func move(forPod pod: PodKey, mayGo: ([PodState]) -> Bool) -> GangMove? {
+        self.need(ofPod: pod).flatMap { self.move(for: $0, mayGo: mayGo) }
+    }
+
+    private mutating func move(for need: Need, mayGo: ([PodState]) -> Bool) -> GangMove? {
         let (offers, jobs) = self.offers(for: need, mayGo: mayGo)
         let pods: [PodState] = self.snapshot.pods
         let sizes: [Int] = jobs.map { Self.thousandths(of: $0, among: pods) }
@@ -88,8 +98,8 @@ package struct MoveSearch {
     /// The move that the fix `MovePods` names. It also finds a few pods that are in the way without holding whole devices.
     private mutating func moveOfFix(for need: Need, mayGo: ([PodState]) -> Bool) -> GangMove? {
         var search = FixSearch(state: self.state, rules: self.rules)
-        guard !search.wouldPlace(need.top),
-            case .movePods(let keys, _)? = search.groupMove(need.top, among: { mayGo([$0]) })
+        guard let top = need.top, !search.wouldPlace(top),
+            case .movePods(let keys, _)? = search.groupMove(top, among: { mayGo([$0]) })
         else { return nil }
         return self.trial(
             need, on: need.open, moving: keys.compactMap(self.snapshot.podIndex).map { [$0] }, limit: .max)
@@ -112,10 +122,21 @@ package struct MoveSearch {
             for node in held.nodes.compactMap(self.snapshot.nodeIndex) { open.remove(node) }
         }
         return Need(
-            top: top, pods: pods, worker: worker,
+            gang: gang, top: top, pods: pods, worker: worker,
             workerCount: placedCount > 0 ? placedCount : max(0, missingCount - (pods.count - workers.count)),
             before: placedCount > 0 ? self.plan.groups.first { $0.group == gang } : nil, open: open,
             racks: Racks(for: worker, &self.state))
+    }
+
+    private mutating func need(ofPod key: PodKey) -> Need? {
+        guard let pod = self.snapshot.podIndex(of: key), self.state.node(of: pod) == nil else { return nil }
+        var open: NodeBitset = self.state.everyNode
+        for held in self.plan.reservations where held.standIn == nil && held.places.first?.pod != key {
+            for node in held.nodes.compactMap(self.snapshot.nodeIndex) { open.remove(node) }
+        }
+        return Need(
+            gang: PodGroupKey(movingFor: key, in: nil), top: nil, pods: [pod], worker: pod, workerCount: 1, before: nil,
+            open: open, racks: Racks(for: pod, &self.state))
     }
 
     /// Whether the reservation's workload has the pod's priority, has waited no longer, and was promised no latest start.
@@ -129,16 +150,18 @@ package struct MoveSearch {
 
     /// The axis on which all workers need one domain.
     private func requiredAxis(of need: Need) -> TopologyAxis? {
+        guard let top = need.top else { return nil }
         let groups = self.state.groups
         let own =
-            groups.segments(of: need.top).isEmpty ? groups.groups[groups.leafByPod[need.worker]].requiredAxis : nil
-        return own ?? groups.groups[need.top].requiredAxis
+            groups.segments(of: top).isEmpty ? groups.groups[groups.leafByPod[need.worker]].requiredAxis : nil
+        return own ?? groups.groups[top].requiredAxis
     }
 
     /// The ways to divide the workers, best first: their segments, equal parts in the fewest racks, or only what they require.
     private mutating func layouts(of need: Need) -> [[Clearing.Part]] {
+        guard let top = need.top else { return [[Clearing.Part(podCount: 1, domainByNode: nil)]] }
         let (groups, pods) = (self.state.groups, self.snapshot.pods)
-        let segments = groups.segments(of: need.top).map { segment in
+        let segments = groups.segments(of: top).map { segment in
             Clearing.Part(
                 podCount: groups.pods(below: segment).count { pods[$0].deviceCount > 0 && pods[$0].node == nil },
                 domainByNode: groups.groups[segment].requiredAxis.map { self.state.domainNumbers($0) })
@@ -247,7 +270,7 @@ package struct MoveSearch {
         state.nowSeconds = self.rules.now
         var query = PreemptionSearch.query
         query.nodes = nodes
-        let placed = DemandUnit.Subject.group(need.top).place(on: &state, query)
+        let placed = (need.top.map(DemandUnit.Subject.group) ?? .pod(need.worker)).place(on: &state, query)
         guard placed.count >= need.before?.placedCount ?? 1,
             need.before == nil || !state.isSpread(placed, over: need.racks)
         else { return nil }
@@ -262,11 +285,11 @@ package struct MoveSearch {
             return GangMove.Step(self.snapshot.pods[pod].key, from: from, to: self.snapshot.nodes[to].name)
         }
         var (ranks, predictor) = (MemberRanks(state.groups), AllReducePredictor?.none)
-        let members = state.groups.pods(below: need.top)
         var cycle = PlanningCycle(deciding: state, self.configuration, atSeconds: self.rules.now)
-        let after = cycle.placement(of: need.top, pods: members, &predictor, &ranks)
+        let after = need.top.map { cycle.placement(of: $0, pods: state.groups.pods(below: $0), &predictor, &ranks) }
         return GangMove(
-            steps: steps, places: placed.map { cycle.assignment(of: $0) }, before: need.before, after: after)
+            for: need.gang, steps: steps, places: placed.map { cycle.assignment(of: $0) }, before: need.before,
+            after: after)
     }
 
     /// Puts the job back on its own nodes, if it still fits there.
@@ -285,10 +308,17 @@ package struct MoveSearch {
     /// Places the jobs again. The gangs that must stay close choose first.
     private mutating func rehouse(_ jobs: [[Int]], for need: Need, in state: inout SolverState) -> Bool {
         let staysClose = jobs.map { $0.count > 1 && !self.state.isSpread($0, over: need.racks) }
-        var query = PreemptionSearch.query
-        query.nodes = need.open
+        let (all, models) = (self.snapshot, GPUModels(self.rules.policy, nodes: self.snapshot.nodes))
         return (jobs.indices.filter { staysClose[$0] } + jobs.indices.filter { !staysClose[$0] }).allSatisfy { index in
             let (job, top) = (jobs[index], state.groups.topGroupByPod[jobs[index][0]])
+            // On another GPU model, a guaranteed job could become a borrower.
+            let own: Set<String?> = Set(job.map { models[all.pods[$0].node] }).union([nil])
+            let query: GangQuery = PreemptionSearch.query(
+                on: models.all == [nil]
+                    ? need.open
+                    : NodeBitset(capacity: state.nodeCount) {
+                        need.open.contains($0) && own.contains(models[all.nodes[$0].name])
+                    })
             let placed = (job.count > 1 ? DemandUnit.Subject.group(top) : .pod(job[0])).place(on: &state, query)
             return placed.count == job.count && !(staysClose[index] && state.isSpread(job, over: need.racks))
         }

@@ -38,7 +38,8 @@ extension PlanningCycle {
         guard self.hold(ReservationSearch.Result(places: places, awaited: leaving), for: unit, becauseOf: .moves) else {
             return false
         }
-        let detail = "Berth is moving other pods off the nodes that it has reserved for the gang"
+        let detail =
+            "Berth is moving other pods off the nodes that it has reserved for the \(unit.singlePod == nil ? "gang" : "pod")"
         self.explainer.note(
             unit.pods, Diagnosis.Explanation(reason: .nodesReserved, evidence: Evidence(detail: detail)))
         self.explainer.setFix(

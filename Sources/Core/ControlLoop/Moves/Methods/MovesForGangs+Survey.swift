@@ -3,42 +3,48 @@ import SchedulingModel
 
 /// Chooses the gang for which pods are moved, and says which pods may go. `MoveSearch` does the rest.
 extension MovesForGangs {
-    /// The most waiting gangs that one survey looks at.
-    private static let gangLimit: Int = 8
     /// A gang that states a shorter run time gains too little from close nodes.
     private static let shortestRunSeconds: Int64 = 3600
 
-    /// The move for the first gang that one helps: of those that would start spread, then of the queue.
+    /// The move for the first gang that one helps: of those that would start spread, then of the queue's next `turns`.
     ///
     /// - Parameters:
     ///   - compiled: The snapshot, as the planner has compiled it for the plan.
     ///   - bought: What this survey has decided to buy. A gang for which nodes are bought moves no pods.
-    func survey(
+    ///   - isNews: Whether the cluster may have changed since the last survey.
+    mutating func survey(
         _ plan: Plan, _ snapshot: ClusterSnapshot, on compiled: CompiledCluster, bought: CapacityDecision,
-        _ view: ClusterView
+        isNews: Bool, _ view: ClusterView
     ) -> GangMove? {
+        var turns: SearchTurns = exchange(&self.turns, with: SearchTurns())
         let moves = view.configuration.planner.queue.moves
         guard moves != .never, !view.isBlind else { return nil }
         let spread = plan.spreadGangs.filter { self.isWorthGathering($0, in: plan, view) }
-        let gangs: [(key: PodGroupKey, waiting: QueueEntry?)] =
-            spread.map { ($0, nil) } + self.waitingGangs(plan, bought, view)
-        let hasOverdue = gangs.contains { Self.isOverdue($0.waiting, view) }
-        guard !gangs.isEmpty,
+        let queue: [QueueEntry] = self.waitingWorkloads(plan, bought, view)
+        let hasOverdue = queue.contains { Self.isOverdue($0, view) }
+        guard !spread.isEmpty || !queue.isEmpty,
             moves == .enabled
                 || snapshot.pods.contains(where: { Self.resumes($0, view) || hasOverdue && $0.replica != nil })
         else { return nil }
+        let gangs: [(key: PodGroupKey, waiting: QueueEntry?)] =
+            spread.map { ($0, nil) } + turns.take(from: queue, isNews: isNews).map { ($0.gangForMoves, $0) }
+        self.turns = turns
         var search = MoveSearch(
             compiled, after: plan, avoidingSpot: view.podsLeavingSpot(among: snapshot.pods), view.configuration.planner,
             atSeconds: view.wallSeconds)
         let candidates = MoveCandidates(view)
-        for (gang, waiting) in gangs where !Self.isOutranked(gang, in: plan, view) {
-            let found = search.move(for: gang) { pods in
+        for (gang, waiting) in gangs {
+            let priority: Int32? = waiting?.priority ?? view.stayingMembers(of: gang).map(\.state.priority).max()
+            guard !Self.isOutranked(priority ?? .min, in: plan) else { continue }
+            func mayGo(_ pods: [PodState]) -> Bool {
                 // A lost replica may have taken a node that the gang had reserved.
                 let yields = pods.first?.replica != nil && Self.isOverdue(waiting, view)
                 let mayRestart = (moves == .enabled && waiting != nil || yields) && pods.count == 1
                 return pods.allSatisfy { (mayRestart || Self.resumes($0, view)) && Self.isWorthMoving($0, view) }
                     && candidates.obstacle(to: pods, for: .gang) == nil
             }
+            let single: PodKey? = waiting?.group == nil ? waiting?.pods.first : nil
+            let found = single.map { search.move(forPod: $0, mayGo: mayGo) } ?? search.move(for: gang, mayGo: mayGo)
             guard let found, case let moved = view.stayingPods(found.steps.map(\.pod)),
                 candidates.obstacle(to: moved, for: .gang) == nil,
                 waiting.map({ Self.pays(moving: moved, for: $0, view.wallSeconds) }) ?? true
@@ -67,32 +73,34 @@ extension MovesForGangs {
             }
     }
 
-    /// The first gangs of the queue that Berth places, and for which enough devices are idle. Of equal ones, only the first.
-    private func waitingGangs(
-        _ plan: Plan, _ bought: CapacityDecision, _ view: ClusterView
-    ) -> [(PodGroupKey, QueueEntry?)] {
+    /// The workloads of the queue that Berth places, and for which enough devices are idle. Of equal ones, only the first.
+    private func waitingWorkloads(_ plan: Plan, _ bought: CapacityDecision, _ view: ClusterView) -> [QueueEntry] {
         guard view.templates.pools.isEmpty || bought.purchases != nil else { return [] }
         let idleCount = plan.summary.acceleratorsAllocatable - plan.summary.acceleratorsAllocatedAfter
-        let placements = Dictionary(plan.groups.map { ($0.group, $0) }) { $1 }
-        let causes = Dictionary(plan.reservations.map { ($0.group, $0.cause) }) { $1 }
-        var (gangs, seen) = ([(PodGroupKey, QueueEntry?)](), Set<[AnyHashable]>())
-        for entry in plan.queue where gangs.count < Self.gangLimit {
-            guard let gang = entry.group, let placement = placements[gang],
-                ![.doesNotFit, .awaitsTermination, .awaitsOwnShare, .exceedsShare].map(ExpectedStart.unknown).contains(
-                    entry.start), !self.isPaused(gang, view.now),
-                let first = view.pods[entry.pods[0]]?.state,
-                view.configuration.planner.queue.moves == .enabled
-                    || entry.deviceCount / entry.pods.count * (placement.minPods - placement.placedCount) <= idleCount,
-                entry.pods.allSatisfy({
-                    view.pods[$0].map(view.configuration.isPlacedByOthers) == false && bought.newNodes[$0] == nil
-                        && bought.startingNodes[$0] == nil
-                }),
-                causes[gang] != nil
-                    || seen.insert([entry.pods.count, PodDemand(first), view.groups[gang]?.topology]).inserted
-            else { continue }
-            gangs.append((gang, entry))
+        let missingCounts = Dictionary(plan.groups.map { ($0.group, $0.minPods - $0.placedCount) }) { $1 }
+        let holders: Set<PodGroupKey> = Set(plan.reservations.compactMap(\.gangForMoves))
+        let hopeless: [ExpectedStart] = [.doesNotFit, .awaitsTermination, .awaitsOwnShare, .exceedsShare].map(
+            ExpectedStart.unknown)
+        var seen: Set<[AnyHashable]> = []
+        return plan.queue.filter { entry in
+            let gang: PodGroupKey = entry.gangForMoves
+            guard let missingCount = entry.group.map({ missingCounts[$0] }) ?? 1, !hopeless.contains(entry.start),
+                entry.group != nil && view.configuration.planner.queue.moves == .enabled
+                    || entry.deviceCount / entry.pods.count * missingCount <= idleCount,
+                !self.isPaused(gang, view.now), let first = view.pods[entry.pods[0]]?.state,
+                // Only smaller jobs move, and the search counts whole devices.
+                entry.group != nil || first.deviceCount > 1
+            else { return false }
+            return entry.pods.allSatisfy {
+                view.pods[$0].map(view.configuration.isPlacedByOthers) == false && bought.newNodes[$0] == nil
+                    && bought.startingNodes[$0] == nil
+            }
+                && (holders.contains(gang)
+                    || seen.insert([
+                        entry.pods.count, PodDemand(first), entry.group.flatMap { view.groups[$0] }?.topology,
+                    ])
+                    .inserted)
         }
-        return gangs
     }
 
     private static func isOverdue(_ entry: QueueEntry?, _ view: ClusterView) -> Bool {
@@ -102,9 +110,8 @@ extension MovesForGangs {
     }
 
     /// Whether a workload of a higher priority waits, which would take the cleared nodes.
-    private static func isOutranked(_ gang: PodGroupKey, in plan: Plan, _ view: ClusterView) -> Bool {
-        let priority = view.stayingMembers(of: gang).map(\.state.priority).max() ?? .min
-        return plan.queue.prefix { $0.priority > priority }.contains { $0.position != nil }
+    private static func isOutranked(_ priority: Int32, in plan: Plan) -> Bool {
+        plan.queue.prefix { $0.priority > priority }.contains { $0.position != nil }
     }
 
     // MARK: Who may go

@@ -1,7 +1,7 @@
 import SchedulingCycle
 import SchedulingModel
 
-/// The moves that make room for gangs. `MovesForGangs+Survey.swift` finds them.
+/// The moves that make room for gangs, and for single pods as gangs of one. `MovesForGangs+Survey.swift` finds them.
 ///
 /// 1. A gang that would start spread is delayed until the next survey has searched for a move.
 /// 2. The gang reserves the nodes that are cleared, and `Holds` keeps other capacity for the moved pods' successors.
@@ -22,6 +22,7 @@ struct MovesForGangs: Sendable {
     private var delays: [PodGroupKey: Instant] = [:]
     /// Until when no further pods are moved for each gang.
     private var pauses: [PodGroupKey: Instant] = [:]
+    var turns: SearchTurns = SearchTurns()
 
     /// The longest wait for a search.
     private static let delayMillis: Int64 = 15_000
@@ -54,7 +55,7 @@ struct MovesForGangs: Sendable {
         let count = self.active.count
         self.active = self.active.filter { gang, progress in
             guard view.now < progress.end,
-                let held = plan.reservations.first(where: { $0.group == gang && $0.standIn == nil })
+                let held = plan.reservations.first(where: { $0.gangForMoves == gang && $0.standIn == nil })
             else { return false }
             return progress.hasEvicted
                 || Set(held.nodes) == Set(progress.nodes.values) && Self.keepsRoom(for: progress.move, plan, view)
@@ -95,9 +96,11 @@ struct MovesForGangs: Sendable {
         let end = view.now + view.configuration.leavingMillis
         self.pauses = self.pauses.filter { $0.value > view.now }
         (self.pauses[move.gang], self.delays[move.gang]) = (end, nil)
+        let members: [PodState] =
+            move.after == nil
+            ? view.stayingPods(move.places.map(\.pod)) : view.stayingMembers(of: move.gang).map(\.state)
         self.active[move.gang] = Progress(
-            move: move,
-            members: Set(view.stayingMembers(of: move.gang).filter { $0.state.node == nil }.map(\.state.key)),
+            move: move, members: Set(members.filter { $0.node == nil }.map(\.key)),
             nodes: Dictionary(move.places.map { ($0.pod, $0.node) }) { $1 }, end: end)
     }
 
