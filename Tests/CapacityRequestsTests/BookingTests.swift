@@ -196,6 +196,17 @@ struct BookingTests {
         #expect(world.node(of: "newer") == nil)
     }
 
+    @Test("a request that has reserved busy nodes only against lower priorities fails, and so frees its quota")
+    func reservesByPriority() {
+        var world = BookingWorld(racks: ["r1"])
+        world.add(.gpu("other", count: 4, on: "n0", created: BookingWorld.epochSeconds))
+        world.request("train", pods: 1, priority: 50, created: BookingWorld.epochSeconds)
+        world.pass(seconds: 5)
+        #expect(world.loop.published?.plan.queueReservations.map(\.cause) == [.priority])
+        world.pass(seconds: 15)
+        #expect(world.status("train")?.phase == .failed)
+    }
+
     @Test("a name that is used again is a new request")
     func sameName() {
         var world = Self.provisioned()

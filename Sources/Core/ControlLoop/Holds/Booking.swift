@@ -138,10 +138,15 @@ struct Booking: Sendable {
         self.generation += 1
     }
 
-    mutating func expect(_ prospect: Prospect, neverFits: Bool, reason: String, message: String, _ now: Int64) {
+    /// - Parameter reservesEarly: Whether the stand-ins have reserved nodes only against lower priorities. That may last for
+    ///   hours, so the request must not keep its quota meanwhile.
+    mutating func expect(
+        _ prospect: Prospect, neverFits: Bool, reservesEarly: Bool = false, reason: String, message: String,
+        _ now: Int64
+    ) {
         self.impossibleSinceMillis = neverFits ? self.impossibleSinceMillis ?? now : nil
         // Nodes that are reserved while others still use them become free.
-        let value = self.nominations.isEmpty ? prospect : .coming
+        let value = self.nominations.isEmpty || reservesEarly ? prospect : .coming
         if value != self.prospect.value { self.prospect = (value, now) }
         if self.status.phase <= .waiting { self.report(.waiting, reason, message) }
         self.failure = (reason, message)

@@ -229,6 +229,8 @@ struct Bookings: Sendable {
         guard self.isLeader, !self.active.isEmpty else { return }
         let unserved = Dictionary((published.purchases?.unserved ?? []).map { ($0.pod, $0.reason) }) { $1 }
         let pending = Dictionary(grouping: published.plan.pending) { self.requestByStandIn[$0.pod] }
+        let early: Set<PodKey> = Set(
+            published.plan.reservations.filter { $0.cause == .priority }.flatMap(\.places).map(\.pod))
         for key in self.active {
             guard let request = self.entries[key]?.booking.request, let pods = pending[key],
                 let first = pods.first(where: { $0.reason != .siblingsUnplaced }) ?? pods.first
@@ -250,7 +252,9 @@ struct Bookings: Sendable {
                 prospect == .hopeless && request.hasPreempted
                 && published.neverFits(
                     request.standIns.map(\.state), unserved: pods.compactMap { unserved[$0.pod] }, pools: pools)
-            self.entries[key]?.booking.expect(prospect, neverFits: neverFits, reason: reason, message: message, now)
+            self.entries[key]?.booking.expect(
+                prospect, neverFits: neverFits, reservesEarly: pods.contains { early.contains($0.pod) }, reason: reason,
+                message: message, now)
             self.stale.insert(key)
         }
     }
