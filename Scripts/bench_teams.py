@@ -46,7 +46,8 @@ def node_shares(jobs: list[Job], nodes: int) -> dict[str, int]:
     return shares
 
 
-def replay(berth: pathlib.Path, jobs: list[Job], shares: dict[str, int]) -> tuple[dict[int, float], int]:
+def replay(berth: pathlib.Path, jobs: list[Job], shares: dict[str, int],
+           flags: list[str]) -> tuple[dict[int, float], int]:
     """The delay of each job in hours, and the number of evictions."""
     guarantees = ", ".join(f"{team}: {8 * count}" for team, count in shares.items())
     with tempfile.TemporaryDirectory() as name:
@@ -54,7 +55,7 @@ def replay(berth: pathlib.Path, jobs: list[Job], shares: dict[str, int]) -> tupl
         (folder / "jobs.csv").write_text("\n".join(",".join(map(str, row)) for row in [Job._fields, *jobs]))
         (folder / "berth.yaml").write_text(f"queue: {{guarantees: {{{guarantees}}}}}")
         subprocess.run([berth.resolve(), "simulate", "jobs", "--jobs", "jobs.csv", "--nodes", str(sum(shares.values())),
-                        "--config", "berth.yaml", "--schedule", "runs.csv"],
+                        "--config", "berth.yaml", "--schedule", "runs.csv", *flags],
                        cwd=folder, check=True, stdout=subprocess.DEVNULL)
         runs = list(csv.DictReader((folder / "runs.csv").read_text().splitlines()))
     ends = {int(run["job"]): float(run["end"]) for run in sorted(runs, key=lambda run: float(run["end"]))}
@@ -66,16 +67,18 @@ def main() -> None:
     parser.add_argument("berth", type=pathlib.Path, help="an optimised executable")
     parser.add_argument("lists", type=pathlib.Path, help="the folder of the job lists")
     parser.add_argument("--days", type=float, default=math.inf, help="replay only the first days of each list")
+    parser.add_argument("--take-back-seconds", help="how long guaranteed work waits before it evicts borrowers")
     options = parser.parse_args()
+    flags = ["--take-back-seconds", options.take_back_seconds] if options.take_back_seconds else []
     print("| list | teams worse off | mean delay, h | on their own clusters, h | longest delay, h "
           "| evictions in 100 jobs |\n|---|--:|--:|--:|--:|--:|")
     for name, nodes in NODES.items():
         jobs = read(options.lists / f"{name}.csv.gz", options.days)
         shares = node_shares(jobs, nodes)
-        delays, evictions = replay(options.berth, jobs, shares)
+        delays, evictions = replay(options.berth, jobs, shares, flags)
         private, worse = list[float](), 0
         for team, count in shares.items():
-            alone, _ = replay(options.berth, [job for job in jobs if job.team == team], {team: count})
+            alone, _ = replay(options.berth, [job for job in jobs if job.team == team], {team: count}, flags)
             mean = statistics.fmean(alone.values())
             worse += statistics.fmean(delays[job] for job in alone) > max(mean + 1 / 6, mean * 1.1)
             private += alone.values()

@@ -56,6 +56,9 @@ struct SimulateJobsCommand: ParsableCommand {
     @Flag(help: "Let each job declare its true run time. Without this, the loop does not know when a job will end.")
     var declaredRunTimes = false
 
+    @Option(help: ArgumentHelp("How long guaranteed work waits before it evicts borrowers.", visibility: .private))
+    var takeBackSeconds: UInt16?
+
     @Option(
         help: """
             Let each gang wait for one rack, or for one block if it is larger. Give seconds, a duration such as 30m, \
@@ -124,6 +127,7 @@ struct SimulateJobsCommand: ParsableCommand {
         run.configurationFile = self.config
         run.scheduleFile = self.schedule
         run.declaresRunTimes = self.declaredRunTimes
+        run.takeBackSeconds = self.takeBackSeconds.map(Int64.init)
         run.topologyWait = try self.wait()
         run.faults = self.faults.map { FaultTrials(file: $0, serverCount: self.servers, seed: self.seed) }
         run.seed = self.seed

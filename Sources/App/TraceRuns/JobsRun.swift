@@ -27,6 +27,8 @@ package struct JobsRun {
     /// The file to which the jobs' starts and nodes are written.
     package var scheduleFile: String?
     package var declaresRunTimes = false
+    /// Replaces `QueuePolicy.takeBackSeconds`.
+    package var takeBackSeconds: Int64?
     package var topologyWait = TopologyWait.none
     /// With faults there are several replays, and no schedule.
     package var faults: FaultTrials?
@@ -67,6 +69,7 @@ package struct JobsRun {
             var setup = JobReplay.Setup(
                 jobs, on: cluster,
                 configuration: ControlLoopConfiguration(replaying: settings))
+            if let takeBackSeconds { setup.configuration.planner.queue.takeBackSeconds = takeBackSeconds }
             setup.declaresRunTimes = self.declaresRunTimes
             setup.assumesCheckpoints = settings.capacity.assumesCheckpoints
             setup.topologyWait = self.topologyWait
