@@ -36,6 +36,13 @@ struct Consolidation: Sendable {
         guard !chosen.isEmpty else { return isCalm ? try self.choose(plan, snapshot, besides: reserved, view) : [] }
         let due: [NodeName] = self.inOrder(chosen.filter(\.value.isDue).map(\.key), view)
         guard isCalm, !due.isEmpty else { return due.map(Proposal.cancelEmptying) }
+        // The first move lets its workloads rest, which would cancel the later ones. So wait for their taints.
+        if due.count < chosen.count, let first = chosen.compactMap(\.value.taintedMillis).min(),
+            case let end = first + 3 * view.configuration.settleMillis, view.now < end
+        {
+            self.state.lookAgain(atMillis: end)
+            return []
+        }
         var trials: MoveTrials = MoveTrials(plan, snapshot, closing: reserved, view)
         var proposals: [Proposal] = []
         for name in due {
@@ -121,7 +128,8 @@ struct Consolidation: Sendable {
             }
             proposals.append(.beginEmptying(node.name))
             allowances[node.pool]? -= 1
-            taken.formUnion(move.places.map(\.node))
+            // A gang leaves its other nodes too, which would look like the failure of their own moves.
+            taken.formUnion(move.places.map(\.node) + view.stayingPods(move.pods).compactMap(\.node))
         }
         if proposals.isEmpty { self.state.lookAgain(atMillis: next) }
         return proposals
