@@ -33,7 +33,8 @@ struct EmptyMachines: Sendable {
     /// - Parameters:
     ///   - kept: The last snapshot, and all changes since.
     ///   - offSpot: See `SpotAvoidance.pods`.
-    /// - Complexity: Linear in the changes. While pods wait beside an empty machine, also in the number of both.
+    /// - Complexity: Linear in the changes. While pods wait beside an empty machine, also in those pods, and in
+    ///   the machines and offerings for each kind of pod.
     mutating func review(since kept: KeptSnapshot, _ facts: DecidedFacts, offSpot: Set<PodKey>, _ view: ClusterView) {
         self.noteChanges(since: kept, view)
         (self.avoided, self.prices, self.deadline) = ([:], [:], nil)
@@ -42,9 +43,10 @@ struct EmptyMachines: Sendable {
         else { return }
         self.waiting = self.waiting.filter { view.pods[$0].map { view.now < view.endOfChoice(of: $0.state) } == true }
         var hurried: [PodGroupKey: Bool] = [:]
+        let held: Set<StandIn?> = Set(facts.standIns.values.map(\.standIn))
         let pods: [PodState] = view.stayingPods(self.waiting).compactMap { state in
             guard view.decisions[state.key] == nil, facts.lostReplicas[state.key] == nil,
-                !view.history.succeedsMovedPod(state, view.gangs, view.configuration)
+                !held.contains(Holds.moved(state, view.gangs.gang(of: state)))
             else { return nil }
             if let gang = view.gangs.gang(of: state) {
                 // A gang that has run, or runs in part, pays for its other nodes while it waits.
@@ -56,20 +58,24 @@ struct EmptyMachines: Sendable {
             if offSpot.contains(pod.key) { pod.constraints.avoidsSpot = true }
             return pod
         }
+        guard !pods.isEmpty else { return }
+        let offerings: [NodeOffering] = view.templates.pools
+            .blocking(view.launches.backoff.blocked(atSeconds: view.now.seconds)).flatMap(\.offerings)
+            .filter { !$0.isBlocked }.sorted { $0.pricePerHourMicroUSD < $1.pricePerHourMicroUSD }
         for (demand, equals) in Dictionary(grouping: pods, by: PodDemand.init) {
-            self.avoid(machines, for: equals, like: demand.podAlone, view)
+            let example: PodState = demand.podAlone
+            guard case let suitable = machines.filter({ $0.node.runs(example) }), !suitable.isEmpty,
+                let cheapest = offerings.first(where: { $0.runs(example) })
+            else { continue }
+            self.avoid(suitable, for: equals, leastPrice: cheapest.pricePerHourMicroUSD, view)
         }
     }
 
     private mutating func avoid(
-        _ machines: [EmptyMachine], for pods: [PodState], like example: PodState, _ view: ClusterView
+        _ suitable: [EmptyMachine], for pods: [PodState], leastPrice: Int64, _ view: ClusterView
     ) {
-        guard case let suitable = machines.filter({ $0.node.runs(example) }), !suitable.isEmpty,
-            let least = view.templates.pools.lazy.flatMap(\.offerings).filter({ !$0.isBlocked && $0.runs(example) })
-                .map(\.pricePerHourMicroUSD).min()
-        else { return }
         for pod in pods {
-            let own: Int64 = max(least, self.plannedPrices[pod.key] ?? 0)
+            let own: Int64 = max(leastPrice, self.plannedPrices[pod.key] ?? 0)
             // A newer machine may have been bought for the pod. So no pod can cause one purchase after another.
             let expensive: [EmptyMachine] = suitable.filter {
                 !Self.isAffordable($0.price, beside: own) && $0.orderSeconds < view.creationSeconds(of: pod)
@@ -149,8 +155,12 @@ struct EmptyMachines: Sendable {
         let ordered: [Assignment] = outlook.plan.assignments.filter {
             outlook.future.tokens[$0.node].flatMap { view.launches[$0] }?.claim.phase == .launching
         }
+        let closed: Set<NodeName> = view.closedNodes()
         return (outlook.demand.map(\.pod) + ordered.map(\.pod)).reduce(into: []) { nodes, pod in
-            if let node = self.avoided[pod]?.first(where: { !nodes.contains($0) }) { nodes.insert(node) }
+            let left: [NodeName] = self.avoided[pod, default: []].filter { !nodes.contains($0) }
+            // A scale-down that has begun can still be cancelled.
+            let node: NodeName? = left.first { !closed.contains($0) } ?? left.first { view.scaleDowns[$0] != nil }
+            if let node { nodes.insert(node) }
         }
     }
 

@@ -131,7 +131,9 @@ private struct Draft {
         let promised = self.loop.holds.spares.nodes.union(plan.reservations.flatMap(\.nodes))
         let idle = IdleNodes(snapshot, wanted: outlook.usedNodes.union(placed).union(promised))
         self.add(idle.keepNeeded(self.view))
-        self.add(try idle.drain(snapshot, sparing: self.loop.emptyMachines.fallbacks(outlook, self.view), self.view))
+        let fallbacks: Set<NodeName> = self.loop.emptyMachines.fallbacks(outlook, self.view)
+        self.add(fallbacks.sorted().filter { self.loop.scaleDowns[$0] != nil }.map(Proposal.keep))
+        self.add(try idle.drain(snapshot, sparing: fallbacks, self.view))
 
         // 4. Buy for pending pods, then for the pools' minimums, then spares.
         var purchases: PurchasePlan?
