@@ -81,6 +81,21 @@ struct ServicePlanTests {
                 && plan.table.contains("safe-to-evict"), "\(plan.table)")
     }
 
+    @Test("the plan names the machine that a job without checkpoints keeps", arguments: [false, true])
+    func keptMachine(allResume: Bool) {
+        let plan = Plan(
+            [
+                Self.bought("a", "on-demand"), Self.bought("b", "on-demand"),
+                Plan.pod("small-0", on: "a", gpus: 1, owner: "Job/small"),
+                Plan.pod("large-0", on: "b", gpus: 4, owner: "Job/large"),
+            ],
+            configuration: (allResume ? "capacity: {lostWorkHours: 0.25}\n" : "")
+                + "pools: [{name: gpu, instanceTypes: [g5.48xlarge], zones: [us-east-1a], capacityTypes: [on-demand], "
+                + "prices: [{instanceType: g5.48xlarge, capacityType: on-demand, usdPerHour: 16}]}]")
+        #expect(plan.warnings.contains("JobKeepsMachine") != allResume, "\(plan.table)")
+        #expect(allResume || plan.table.contains("16.00") && plan.table.contains("checkpoint-every"), "\(plan.table)")
+    }
+
     @Test(
         "a new Deployment is told what its purchase lacks",
         arguments: [

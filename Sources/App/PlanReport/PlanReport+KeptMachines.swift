@@ -9,7 +9,7 @@ extension PlanReport {
     /// - Parameter estimate: See `MoveSaving.perHour`.
     package mutating func reviewKeptMachines(estimate: (NodeState) -> (price: Int64, saving: Int64)?) {
         let repeating: [PodState] = self.snapshot.pods.filter {
-            $0.stopCost.kind == .repeats && $0.usesDevices && !$0.isTerminating && !$0.isDaemonOrStaticPod
+            $0.stopCost.kind == .repeats && !$0.isTerminating && !$0.isDaemonOrStaticPod
         }
         var kept: [(node: NodeName, pod: PodKey, price: Int64, saving: Int64)] = []
         for case (let name?, let pods) in Dictionary(grouping: repeating, by: \.node) {

@@ -17,7 +17,7 @@ struct Lifetime {
     ///   - now: Seconds since 1970.
     init(of pods: [PodState], within hours: Double, atSeconds now: Int64) {
         let stepHours: Double = hours / Double(Self.stepCount)
-        // Pods without devices keep no machine with devices, because they are moved off it.
+        // Pods without devices can usually be moved off a machine with devices.
         let users: [PodState] = pods.contains(where: \.usesDevices) ? pods.filter(\.usesDevices) : pods
         var gangs: Set<PodGroupKey> = []
         let workloads: [PodState] = users.filter { $0.group.map { gangs.insert($0).inserted } ?? true }

@@ -7,6 +7,10 @@ package struct MoveSaving {
     private let anchors: Set<PodKey>
     private lazy var podsByNode: [NodeName?: [PodState]] = Dictionary(
         grouping: self.snapshot.pods.filter { $0.usesDevices && !$0.isDaemonOrStaticPod }, by: \.node)
+    /// By pool.
+    private lazy var nodeCounts: [String?: Int] = self.snapshot.nodes.reduce(into: [:]) {
+        $0[$1.labels[NodePool.label], default: 0] += 1
+    }
     /// The nodes in use with the most free devices.
     private lazy var roomiest: [NodeState] = {
         let pods = self.podsByNode
@@ -49,7 +53,7 @@ package struct MoveSaving {
                 && ConsolidationPlanner.share(of: pods + (others[$0.name] ?? []), on: $0) <= 1
         }
         let price: Int64 = own.pricePerHourMicroUSD
-        if fitsElsewhere { return (price, price) }
+        if fitsElsewhere, self.nodeCounts[pool.name, default: 0] > pool.minNodes { return (price, price) }
         let cheaper = pool.offerings.filter { offering in
             let isBetter =
                 offering.key.instanceType == market.instanceType
