@@ -6,8 +6,18 @@ extension Action {
     var urgency: CallQueue.Urgency {
         switch self.kind {
         case .evict(_, let reason): reason.isInterruption ? .deadline : .preparation
-        case .release, .bind: .placement
-        case .nominate, .read: .preparation
+        // The retry of a release or of an urgent eviction waits for the read.
+        case .release, .bind, .read: .placement
+        case .nominate: .preparation
+        }
+    }
+}
+
+extension Cleanup {
+    var urgency: CallQueue.Urgency {
+        switch self.kind {
+        case .ungate, .handOver: .placement
+        case .freeClaims, .setDeletionCost: .tidying
         }
     }
 }
@@ -16,8 +26,8 @@ extension PoolAction {
     var urgency: CallQueue.Urgency {
         switch self.kind {
         case .mark: .deadline
-        case .record, .launch, .list: .placement
-        case .taint(_, let taint, let isPresent): isPresent && taint.key == Taint.scaleDown.key ? .tidying : .placement
+        // A node has one taint call at a time, so any taint may delay that of an interruption.
+        case .record, .launch, .list, .taint: .placement
         case .delete, .forget: .tidying
         }
     }

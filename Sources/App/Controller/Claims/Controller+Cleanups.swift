@@ -5,14 +5,20 @@ import KubernetesClient
 import LoopImport
 import SchedulingModel
 
-/// Performs the loop's cleanups, one after the other.
+/// Performs the loop's cleanups, one after the other. Those that let a pod start go first.
 extension Controller {
     func perform(_ cleanups: [Cleanup]) {
         self.cleanupsInQueue += cleanups
+        if cleanups.contains(where: { $0.urgency == .placement }) {
+            let all: [Cleanup] = Array(self.cleanupsInQueue)
+            let urgent: [Cleanup] = all.filter { $0.urgency == .placement }
+            let others: [Cleanup] = all.filter { $0.urgency != .placement }
+            self.cleanupsInQueue = ArraySlice(urgent + others)
+        }
         guard self.cleaning == nil, !self.cleanupsInQueue.isEmpty else { return }
         self.cleaning = Task {
             while !self.isStopping, let cleanup = self.cleanupsInQueue.popFirst() {
-                await self.inTurn(.tidying, about: cleanup.target.key) {
+                await self.inTurn(cleanup.urgency, about: cleanup.target.key) {
                     if self.loop.needs(cleanup) { await self.perform(cleanup) }
                 }
                 self.whenWatched(.pod(cleanup.target.key)) { controller in
