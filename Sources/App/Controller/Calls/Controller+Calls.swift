@@ -38,17 +38,45 @@ extension Controller {
     ) async
         -> Value?
     {
-        guard await self.queue.enter(urgency) else { return nil }
+        guard let queue = await self.awaitTurn(urgency) else { return nil }
         // The pod's turn comes second. Otherwise an urgent call could wait for one that is still in the queue.
         if let pod { await self.beginTurn(pod) }
         defer {
             if let pod { self.endTurn(pod) }
-            self.queue.leave(urgency)
+            queue.leave(urgency)
             self.showQueue()
         }
         guard !self.isStopping, !Task.isCancelled else { return nil }
         self.showQueue()
         return await work()
+    }
+
+    /// - Returns: The queue that the caller must leave; nil if the task was cancelled first.
+    private func awaitTurn(_ urgency: CallQueue.Urgency) async -> CallQueue? {
+        if urgency == .tidying { return await Self.enterFirst(of: [self.queue, self.tidyingReserve]) }
+        self.urgentWaitingCount += 1
+        let hasEntered: Bool = await self.queue.enter(urgency)
+        self.urgentWaitingCount -= 1
+        if !hasEntered { self.showQueue() }
+        return hasEntered ? self.queue : nil
+    }
+
+    /// Waits in all queues for a turn to tidy up, and keeps the first one.
+    private static func enterFirst(of queues: [CallQueue]) async -> CallQueue? {
+        await withTaskGroup(of: CallQueue?.self, returning: CallQueue?.self) { group in
+            for queue in queues {
+                group.addTask {
+                    let hasEntered: Bool = await queue.enter(.tidying)
+                    return hasEntered ? queue : nil
+                }
+            }
+            var first: CallQueue?
+            for await case let queue? in group {
+                if first == nil { first = queue } else { queue.leave(.tidying) }
+                group.cancelAll()
+            }
+            return first
+        }
     }
 
     /// For other services of the process. `work` must not call the controller.
@@ -57,8 +85,8 @@ extension Controller {
     }
 
     func showQueue() {
-        self.metrics.set(.queue, to: Double(self.queue.waitingCount))
-        self.metrics.set(.inFlight, to: Double(self.queue.runningCount))
+        self.metrics.set(.queue, to: Double(self.urgentWaitingCount))
+        self.metrics.set(.inFlight, to: Double(self.queue.runningCount + self.tidyingReserve.runningCount))
     }
 
     /// Ends the calls of this term as leader. None of them may be sent in the next term, when the fence is open again.

@@ -63,7 +63,12 @@ extension Controller {
             await self.send(action) { [queue = self.queue] performer in
                 await queue.queueingEachRequest(as: action.urgency) { await performer.perform(action) }
             }
-        case .record, .forget, .delete, .taint, .mark:
+        case .delete:
+            // The check and the deletion share one turn, so that no wait comes between them.
+            guard await self.deletionQueue.enter(.tidying) else { return }
+            await self.inTurn(action.urgency) { await self.send(action) { await $0.perform(action) } }
+            self.deletionQueue.leave(.tidying)
+        case .record, .forget, .taint, .mark:
             await self.inTurn(action.urgency) { await self.send(action) { await $0.perform(action) } }
         }
     }
