@@ -10,6 +10,9 @@ struct CallsInProgress {
     fileprivate var answers: [Event] = []
     /// What follows when the watch has shown a write.
     fileprivate var held: [(subject: UnwatchedWrites.Subject, finish: (isolated Controller) -> Void)] = []
+    /// The events that have not entered the queue yet, the oldest first.
+    var unwrittenEvents: ArraySlice<ClusterEvent> = []
+    var eventWriterCount: Int = 0
 
     var awaitsWatch: Bool { !self.held.isEmpty }
 }
@@ -92,6 +95,7 @@ extension Controller {
     /// Ends the calls of this term as leader. None of them may be sent in the next term, when the fence is open again.
     func cancelCalls() {
         for task in self.calls.tasks.values { task.cancel() }
+        self.calls.unwrittenEvents = []
         for (_, finish) in exchange(&self.calls.held, with: []) { finish(self) }
         self.writes.forgetAll()
     }

@@ -8,6 +8,8 @@ import SchedulingModel
 struct StatusReporting {
     /// A round queues no more updates at a time, so that other calls need not wait behind a long backlog.
     fileprivate static let parallelCalls = 8
+    /// The same for the events that belong to no update.
+    fileprivate static let parallelEvents: Int = 4
     /// After this many updates in a round, 50 are written a second, so that they do not slow down the bindings.
     fileprivate static let burst = 100
 
@@ -56,14 +58,25 @@ extension Controller {
 
     /// An event that cannot be written is dropped.
     func write(_ events: [ClusterEvent]) {
+        guard !self.isStopping else { return }
+        self.calls.unwrittenEvents += events
+        let freeCount: Int = StatusReporting.parallelEvents - self.calls.eventWriterCount
+        for _ in 0..<min(freeCount, self.calls.unwrittenEvents.count) {
+            self.calls.eventWriterCount += 1
+            self.startCall { await $0.writeWaitingEvents() }
+        }
+    }
+
+    private func writeWaitingEvents() async {
         let (client, instance) = (self.client.fenced(by: self.election.fence), self.options.identity)
-        for event in events {
-            self.startCall { controller in
-                await controller.inTurn(.tidying) {
-                    _ = try? await event.create(with: client, at: Timestamp.now(), by: instance)
-                }
+        while !Task.isCancelled, !self.isStopping, let event = self.calls.unwrittenEvents.popFirst() {
+            await self.inTurn(.tidying) {
+                _ = try? await event.create(with: client, at: Timestamp.now(), by: instance)
             }
         }
+        // An empty slice would keep its storage.
+        if self.calls.unwrittenEvents.isEmpty { self.calls.unwrittenEvents = [] }
+        self.calls.eventWriterCount -= 1
     }
 
     /// The plan on which an update rests, for the audit log.
