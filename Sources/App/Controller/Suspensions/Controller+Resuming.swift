@@ -53,7 +53,7 @@ extension Controller {
         self.suspendedJobs.round = Task {
             while case let jobs = self.jobsToResume(), !jobs.isEmpty, !Task.isCancelled {
                 var hasFailed: Bool = false
-                for job in jobs where await !self.resume(job) { hasFailed = true }
+                for job in jobs where await !self.resumeInTurn(job.key) { hasFailed = true }
                 if hasFailed { try? await Task.sleep(for: Self.resumePause) }
             }
             self.suspendedJobs.round = nil
@@ -70,13 +70,28 @@ extension Controller {
     }
 
     /// - Returns: False if the patch must be repeated.
+    private func resumeInTurn(_ key: ManifestObject.Key) async -> Bool {
+        let isDone: Bool? = await self.inTurn(.placement) { () async -> Bool in
+            guard self.loop.isLeader, let job = self.cache.object(JobSuspension.jobs, key),
+                JobSuspension.isMarked(job), JobSuspension.isOver(job)
+            else { return true }
+            return await self.resume(job)
+        }
+        return isDone ?? true
+    }
+
     private func resume(_ job: ManifestObject) async -> Bool {
         self.suspendedJobs.keys.remove(job.key)
         let name: String = "\(job.key.namespace)/\(job.key.name)"
         do throws(KubernetesError) {
             try await self.client.fenced(by: self.election.fence).patch(
                 JobSuspension.path(job.key.namespace, job.key.name), .merge, JobSuspension.ending(job))
-            if JobSuspension.isSuspendedByBerth(job) { self.journal.log(.info, "Job resumed", [("job", name)]) }
+            if JobSuspension.isSuspendedByBerth(job) {
+                self.journal.log(.info, "Job resumed", [("job", name)])
+            } else if JobSuspension.isSuspended(job) {
+                self.journal.log(
+                    .warning, "Job stays suspended: it was edited or copied after Berth suspended it", [("job", name)])
+            }
             return true
         } catch {
             guard error.status?.code != 404 else { return true }
