@@ -137,8 +137,6 @@ public struct NodeClaimProvider: NodePoolProvider {
         // A claim whose answer was lost may still appear, so the launch cannot end yet.
         if let error = errors.first(where: \.isRetryable) { throw error }
         if let error = errors.first { try await self.end(request, because: error) }
-        // The time in Berth's queue does not count against Karpenter.
-        await self.memory.restartWait(of: request.clientToken, now: self.now())
     }
 
     /// Begins no further call after one has failed.
@@ -153,6 +151,8 @@ public struct NodeClaimProvider: NodePoolProvider {
                 group.addTask {
                     do throws(NodePoolError) { try await self.objects.create(claim.object) } catch { return error }
                     await self.memory.note([claim.name], of: token)
+                    // The time in Berth's queue does not count against Karpenter, even if another creation fails.
+                    await self.memory.restartWait(of: token, now: self.now())
                     return nil
                 }
             }
