@@ -8,8 +8,17 @@ extension ControlLoop {
     private static let freshMillis: Int64 = 1000
 
     /// False for an action of an earlier term as leader, and for an eviction that the loop would not request now.
+    /// Also false for a placement that has waited while its node closed, unless a gang would then start only in part.
     package func mayStillSend(_ action: Action, atMillis time: Int64) -> Bool {
         guard let since = self.outbox.requestTime(ofPodCall: action.id) else { return false }
+        switch action.kind {
+        case .release(let target, let assignment), .bind(let target, let assignment):
+            guard Instant(millis: time) >= since + Self.freshMillis, let pod = self.pods[target.key],
+                self.gangs.gang(of: pod.state) == nil
+            else { return true }
+            return !self.closedNodes().contains(assignment.node)
+        case .evict, .nominate, .read: break
+        }
         guard case .evict(let target, let reason) = action.kind, !action.isDryRun else { return true }
         guard !self.isBlind, self.decisions[target.key]?.call.busy == action.id, let pod = self.pods[target.key] else {
             return false
