@@ -22,7 +22,7 @@ spec:
   template:
     metadata:
       annotations:
-        {{- $checksum := dict "checksum/configuration" (toYaml .Values.configuration | sha256sum) }}
+        {{- $checksum := dict "checksum/configuration" (list .Values.configuration .Values.suspendJobs | toYaml | sha256sum) }}
         {{- merge $checksum (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
       labels:
         {{- include "berth.podLabels" (list . "berth") | nindent 8 }}
