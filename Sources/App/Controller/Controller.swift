@@ -38,8 +38,6 @@ public actor Controller {
     let statusThread = Background("status")
     private let placementSignal = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
     nonisolated let queue: CallQueue
-    /// One of the `parallelActions` is kept for tidying, so that it continues while placements fill `queue`.
-    nonisolated let tidyingReserve: CallQueue = CallQueue(limit: 4)
     /// Lets deletions of machines take only half of the turns for tidying, because a cloud may hang.
     nonisolated let deletionQueue: CallQueue
     /// The callers of `inTurn` that wait and do more than tidy up.
@@ -92,7 +90,7 @@ public actor Controller {
         self.configuration = configuration
         self.options = options
         self.metrics = metrics
-        self.queue = CallQueue(limit: options.parallelActions - 1)
+        self.queue = CallQueue(limit: options.parallelActions)
         self.deletionQueue = CallQueue(limit: options.parallelActions / 2)
         self.journal = journal
         self.onPlan = onPlan

@@ -118,6 +118,8 @@ extension CallQueue {
             return switch urgency {
             case .deadline: self.runningCount < self.limit
             case .placement, .preparation: hasSharedTurn
+            // One may borrow a turn of the deadlines, so that a stream of placements does not stop all tidying.
+            case .tidying where self.running[urgency.rawValue] == 0: hasSharedTurn || self.runningCount < self.limit - 1
             case .tidying: hasSharedTurn && self.running[urgency.rawValue] < max(1, self.limit / 4)
             }
         }

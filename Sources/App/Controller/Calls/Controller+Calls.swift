@@ -41,12 +41,12 @@ extension Controller {
     ) async
         -> Value?
     {
-        guard let queue = await self.awaitTurn(urgency) else { return nil }
+        guard await self.awaitTurn(urgency) else { return nil }
         // The pod's turn comes second. Otherwise an urgent call could wait for one that is still in the queue.
         if let pod { await self.beginTurn(pod) }
         defer {
             if let pod { self.endTurn(pod) }
-            queue.leave(urgency)
+            self.queue.leave(urgency)
             self.showQueue()
         }
         guard !self.isStopping, !Task.isCancelled else { return nil }
@@ -54,32 +54,14 @@ extension Controller {
         return await work()
     }
 
-    /// - Returns: The queue that the caller must leave; nil if the task was cancelled first.
-    private func awaitTurn(_ urgency: CallQueue.Urgency) async -> CallQueue? {
-        if urgency == .tidying { return await Self.enterFirst(of: [self.queue, self.tidyingReserve]) }
-        self.urgentWaitingCount += 1
+    /// - Returns: False if the task was cancelled first.
+    private func awaitTurn(_ urgency: CallQueue.Urgency) async -> Bool {
+        let count: Int = urgency == .tidying ? 0 : 1
+        self.urgentWaitingCount += count
         let hasEntered: Bool = await self.queue.enter(urgency)
-        self.urgentWaitingCount -= 1
+        self.urgentWaitingCount -= count
         if !hasEntered { self.showQueue() }
-        return hasEntered ? self.queue : nil
-    }
-
-    /// Waits in all queues for a turn to tidy up, and keeps the first one.
-    private static func enterFirst(of queues: [CallQueue]) async -> CallQueue? {
-        await withTaskGroup(of: CallQueue?.self, returning: CallQueue?.self) { group in
-            for queue in queues {
-                group.addTask {
-                    let hasEntered: Bool = await queue.enter(.tidying)
-                    return hasEntered ? queue : nil
-                }
-            }
-            var first: CallQueue?
-            for await case let queue? in group {
-                if first == nil { first = queue } else { queue.leave(.tidying) }
-                group.cancelAll()
-            }
-            return first
-        }
+        return hasEntered
     }
 
     /// For other services of the process. `work` must not call the controller.
@@ -89,7 +71,7 @@ extension Controller {
 
     func showQueue() {
         self.metrics.set(.queue, to: Double(self.urgentWaitingCount))
-        self.metrics.set(.inFlight, to: Double(self.queue.runningCount + self.tidyingReserve.runningCount))
+        self.metrics.set(.inFlight, to: Double(self.queue.runningCount))
     }
 
     /// Ends the calls of this term as leader. None of them may be sent in the next term, when the fence is open again.
