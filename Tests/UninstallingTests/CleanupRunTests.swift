@@ -238,14 +238,6 @@ struct CleanupRunTests {
         #expect(output.contains("kubectl -n default scale deployment berth-webhook --replicas=0") == (replicas > 0))
     }
 
-    @Test("a caller that may not list Jobs is warned that one may stay suspended")
-    func forbiddenJobs() async throws {
-        self.transport.add(.answer(403), to: "GET", "/jobs")
-        let response = try await self.run()
-        #expect(response.status == .success)
-        #expect(response.standardError.contains("stays suspended"))
-    }
-
     @Test("a caller that may not list admission policies still removes the gates")
     func forbiddenPolicies() async throws {
         try await self.pod("a", spec: Self.gated)

@@ -42,7 +42,7 @@ package struct CleanupRun: Sendable {
         }
         let nodes = try await client.list(.nodes).objects.sorted { $0.key < $1.key }
         let pods = try await client.list(.pods).objects.sorted { $0.key < $1.key }
-        let jobs: [ManifestObject]? = try await Self.jobs(client)
+        let jobs: [ManifestObject] = try await Self.jobs(client)
         var busy = Set(pods.compactMap(\.nodeOfGPUWork))
         let claims = try await client.list(
             LaunchClaimObject.collection(self.namespace), ListSelection(labelSelector: LaunchClaimObject.label)
@@ -68,12 +68,7 @@ package struct CleanupRun: Sendable {
         // Nodes come before waiting pods, so that these find them without taints.
         results += await self.perform(nodes.compactMap { CleanupStep(node: $0, busy: busy) }, busy, client)
         results += await self.perform(pods.compactMap { CleanupStep(pod: $0, gate: self.gate) }, busy, client)
-        results += await self.perform((jobs ?? []).compactMap(CleanupStep.init(job:)), busy, client)
-        if jobs == nil {
-            warnings.append(
-                "warning: no right to list Jobs; if Berth ever had the right suspendJobs, a Job with the annotation "
-                    + "\(JobSuspension.annotation) stays suspended until berth cleanup runs with that right")
-        }
+        results += await self.perform(jobs.compactMap(CleanupStep.init(job:)), busy, client)
         var lines = results.filter { $0.error == nil }.map { $0.step.line(isDryRun: self.isDryRun) }
         if results.isEmpty { lines = ["No pod or node has a gate, nomination or taint of Berth."] }
         lines += Remains.pods(pods) + Remains.protectedNodes(nodes, busy: busy) + Remains.machines(claims, nodes: nodes)
@@ -89,13 +84,13 @@ package struct CleanupRun: Sendable {
             status: errors.isEmpty ? .success : .unavailable)
     }
 
-    /// Nil if the caller may not list Jobs, like the Job of `helm uninstall` for a Berth that could not suspend any.
-    private static func jobs(_ client: KubernetesClient) async throws(KubernetesError) -> [ManifestObject]? {
+    /// Empty if the caller may not list Jobs, like the Job of `helm uninstall` for a Berth that could not suspend any.
+    private static func jobs(_ client: KubernetesClient) async throws(KubernetesError) -> [ManifestObject] {
         do throws(KubernetesError) {
             return try await client.list(JobSuspension.jobs).objects.sorted { $0.key < $1.key }
         } catch {
             guard error.status?.isFinal == true else { throw error }
-            return error.status?.code == 403 ? nil : []
+            return []
         }
     }
 
