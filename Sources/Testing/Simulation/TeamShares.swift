@@ -49,10 +49,29 @@ struct TeamShares {
 
     /// Whether a job of another team may evict the pod together with these.
     func yieldsToOtherTeams(_ pod: PodState, with victims: Set<PodKey>) -> Bool {
-        !pod.usesDevices
-            || self.borrows(pod, after: victims)
-                && (!pod.fillsGuaranteeFirst(among: self.holders, self.budgets)
-                    || self.borrowsWithoutJobs(pod, after: victims))
+        guard pod.usesDevices else { return true }
+        guard self.borrows(pod, after: victims), self.keepsGuarantee(losing: pod, with: victims, among: self.holders)
+        else { return false }
+        guard pod.fillsGuaranteeFirst(among: self.holders, self.budgets) else { return true }
+        let first: [PodState] = self.holders.filter { $0.fillsGuaranteeFirst(among: self.holders, self.budgets) }
+        return self.borrowsWithoutJobs(pod, after: victims)
+            && self.keepsGuarantee(losing: pod, with: victims, among: first)
+    }
+
+    /// Whether those of `pods` that stay fill the guarantee of the pod's team, or the pod's workload alone exceeds it.
+    private func keepsGuarantee(losing pod: PodState, with victims: Set<PodKey>, among pods: [PodState]) -> Bool {
+        let team: String = self.policy.owner(of: pod)
+        let own: [PodState] = self.holders.filter {
+            $0.key == pod.key || pod.group != nil && $0.group == pod.group && victims.contains($0.key)
+        }
+        let staying: [PodState] = pods.filter { self.policy.owner(of: $0) == team && !victims.contains($0.key) }
+        return own.contains { member in
+            let model: String? = self.model(of: member.node)
+            let guaranteed: Int = self.guaranteed(to: team, on: model)
+            let kept: [PodState] = staying.filter { self.model(of: $0.node) == model }
+            let lost: [PodState] = own.filter { self.model(of: $0.node) == model }
+            return kept.cardThousandths >= guaranteed || lost.cardThousandths > guaranteed
+        }
     }
 }
 

@@ -2,13 +2,13 @@ package import SchedulingModel
 
 /// Counts victims against what their owners hold above their guarantees, for each GPU model by itself.
 ///
-/// The last victim may take its owner below the guarantee. Otherwise one gang on the whole cluster could never be evicted. Each
+/// In a take-back, the last victim may take its owner below the guarantee. Otherwise one gang on the whole cluster could never be evicted. Each
 /// take-back lowers the sum of the excesses, so owners cannot evict each other in turn.
 package struct ExcessLedger {
     package enum Purpose: Hashable, Sendable {
         /// The owner must exceed its guarantee even if only its largest victim stays.
         case takeBack
-        /// A job preempts the work of other teams. Each victim must exceed its guarantee without all the others.
+        /// A job preempts the work of other teams. They keep their guarantees, unless each victim alone exceeds its own.
         case preemption(by: String)
     }
 
@@ -19,16 +19,18 @@ package struct ExcessLedger {
 
     private struct Account {
         let excess: Int
+        let guaranteed: Int
         var taken: Int = 0
         /// The size of the victim that counts as the last.
         var last: Int?
 
         /// - Parameter whole: The size of the victim of which these thousandths are a part.
-        /// - Returns: Whether the owner would still exceed its guarantee if its last victim stayed.
+        /// - Returns: Whether the owner may lose all victims so far. Their order does not matter.
         mutating func spend(_ thousandths: Int, of whole: Int, for purpose: Purpose) -> Bool {
             let last: Int = purpose == .takeBack ? max(self.last ?? whole, whole) : min(self.last ?? whole, whole)
             (self.taken, self.last) = (self.taken + thousandths, last)
-            return self.taken - last < self.excess
+            guard self.taken - last < self.excess else { return false }
+            return purpose == .takeBack || self.taken <= self.excess || last > self.guaranteed
         }
     }
 
@@ -49,9 +51,9 @@ package struct ExcessLedger {
             self.firmPods.formUnion(shares.firmPods)
             for share in shares.all where share.borrowed > 0 {
                 let holder: Holder = Holder(owner: share.owner, model: share.model)
-                self.accounts[holder] = Account(excess: share.borrowed)
+                self.accounts[holder] = Account(excess: share.borrowed, guaranteed: share.guaranteed)
                 let excess: Int = shares.heldFirst(by: share.owner) - share.guaranteed
-                if excess > 0 { self.firstAccounts[holder] = Account(excess: excess) }
+                if excess > 0 { self.firstAccounts[holder] = Account(excess: excess, guaranteed: share.guaranteed) }
             }
         }
     }
