@@ -115,7 +115,7 @@ package struct MoveSearch {
         let workers = pods.filter { all[$0].deviceCount > 0 }
         let placedCount = workers.count { self.state.node(of: $0) != nil }
         let missingCount = self.state.groups.podMinimum(of: top) - members.count { all[$0].node != nil }
-        var open = self.state.everyNode
+        var open: NodeBitset = self.nodesOfAllowedModels(for: pods)
         // Later workloads often reserve the very nodes on which the gang starts, because its pods are the youngest.
         for held in self.plan.reservations where held.standIn == nil && held.group != gang {
             if placedCount > 0, self.givesWay(held, to: all[worker]) { continue }
@@ -130,13 +130,54 @@ package struct MoveSearch {
 
     private mutating func need(ofPod key: PodKey) -> Need? {
         guard let pod = self.snapshot.podIndex(of: key), self.state.node(of: pod) == nil else { return nil }
-        var open: NodeBitset = self.state.everyNode
+        var open: NodeBitset = self.nodesOfAllowedModels(for: [pod])
         for held in self.plan.reservations where held.standIn == nil && held.places.first?.pod != key {
             for node in held.nodes.compactMap(self.snapshot.nodeIndex) { open.remove(node) }
         }
         return Need(
             gang: PodGroupKey(movingFor: key, in: nil), top: nil, pods: [pod], worker: pod, workerCount: 1, before: nil,
             open: open, racks: Racks(for: pod, &self.state))
+    }
+
+    /// Work that Berth could not stop gets room only on models that are guaranteed to its owner, or to nobody.
+    ///
+    /// - Complexity: With guarantees by model, a pass over the pods for each model.
+    private mutating func nodesOfAllowedModels(for waiting: [Int]) -> NodeBitset {
+        let policy: QueuePolicy = self.rules.policy
+        guard !policy.guaranteesByModel.isEmpty, let first = waiting.first else { return self.state.everyNode }
+        let snapshot: ClusterSnapshot = self.state.snapshot
+        let own: Set<Int> = Set(waiting)
+        let others: [PodState] = snapshot.pods.indices.filter { !own.contains($0) && snapshot.pods[$0].node != nil }
+            .map { snapshot.pods[$0] }
+        guard self.isFirm(waiting, beside: others) else { return self.state.everyNode }
+        let models: GPUModels = GPUModels(policy, nodes: snapshot.nodes)
+        let owner: String = policy.owner(of: snapshot.pods[first])
+        let size: Int = waiting.reduce(0) { $0 + snapshot.pods[$1].cardThousandths }
+        var allowed: Set<String?> = [nil]
+        for model in models.all {
+            let shares: OwnerShares = OwnerShares(policy, of: others.filter { models[$0.node] == model }, model: model)
+            let isUnclaimed: Bool = policy.guarantees(of: model).values.allSatisfy { $0 == 0 }
+            if isUnclaimed || shares.guarantees(size, to: owner) { allowed.insert(model) }
+        }
+        var nodes: NodeBitset = self.state.everyNode
+        for node in snapshot.nodes.indices where !allowed.contains(models[snapshot.nodes[node].name]) {
+            nodes.remove(node)
+        }
+        return nodes
+    }
+
+    /// Whether a take-back could not stop these pods of one workload, once they run.
+    private func isFirm(_ waiting: [Int], beside running: [PodState]) -> Bool {
+        let (snapshot, tree) = (self.snapshot, self.state.groups)
+        if waiting.contains(where: { !snapshot.pods[$0].yieldsToGuarantees }) { return true }
+        var counts: [ControllerKey: Int] = OwnerShares(self.rules.policy, of: running).podCountByJob
+        for pod in waiting { counts[snapshot.pods[pod].controller, default: 0] += 1 }
+        let rule: TakeBackRule = TakeBackRule(.always, budgets: snapshot.budgets, podCountByJob: counts)
+        let group: (PodGroupKey) -> PodGroup? = snapshot.group
+        return !rule.firmPods(
+            waiting, in: snapshot.pods,
+            gang: { tree.topGroupByPod[$0] < 0 ? nil : tree.groups[tree.topGroupByPod[$0]].key }, group: group
+        ).isEmpty
     }
 
     /// Whether the reservation's workload has the pod's priority, has waited no longer, and was promised no latest start.

@@ -22,17 +22,28 @@ extension PlanningCycle {
         return units.filter { self.rules.cause(for: $0.ticket) != .moves || !self.followMoves(for: $0) }[...]
     }
 
+    /// The nodes with the GPU models of these, and those without GPUs. Nil if all models count alike.
+    private mutating func nodesWithModels(of nodes: [Int]) -> NodeBitset? {
+        guard !self.rules.policy.guaranteesByModel.isEmpty, self.scopes().count > 1 else { return nil }
+        let byNode: [String?] = self.guarantees.modelByNode
+        let models: Set<String?> = Set(nodes.map { byNode[$0] })
+        return NodeBitset(capacity: self.state.nodeCount) { byNode[$0] == nil || models.contains(byNode[$0]) }
+    }
+
     /// Starts the gang if it gains nothing by waiting. Otherwise reserves the nodes to which it is nominated.
     private mutating func followMoves(for unit: DemandUnit) -> Bool {
         let pods = self.snapshot.pods
         let places = self.nominatedPlaces(of: unit)
         let leaving = Set(places.map(\.node)).sorted().flatMap { self.state.pods(on: $0) }.filter { pods[$0].isLeaving }
+        let open: NodeBitset? = self.nodesWithModels(of: places.map(\.node))
+        var query: GangQuery = self.gangQuery
+        if let open { query.nodes = open }
         let start = self.state.checkpoint
-        let fitting = unit.subject.place(on: &self.state, self.gangQuery)
+        let fitting = unit.subject.place(on: &self.state, query)
         let gainsByWaiting = !leaving.isEmpty && (fitting.count < places.count || self.state.isSpread(fitting))
         self.state.rollback(to: start)
         guard gainsByWaiting else {
-            _ = self.placeAlone(unit)
+            _ = self.start(unit, on: open)
             return unit.pods.contains { self.state.node(of: $0) != nil }
         }
         guard self.hold(ReservationSearch.Result(places: places, awaited: leaving), for: unit, becauseOf: .moves) else {
