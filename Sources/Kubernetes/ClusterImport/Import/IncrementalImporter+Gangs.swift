@@ -147,6 +147,15 @@ extension IncrementalImporter {
         return StopCost.PeerLoss(among: members, mayBeShards: self.mayBeShards(gang))
     }
 
+    /// The most pods that the pod's Job will run at once. They may not all exist yet.
+    private func jobSize(of pod: TrackedPod, in gang: TrackedGang) -> Int {
+        guard let name = pod.wire?.jobName else { return .max }
+        let key: PodGroupKey = PodGroupKey(namespace: pod.key.namespace, name: name)
+        // Only a Job's own gang shrinks, and is imported again, when the Job's status counts a finished pod.
+        if gang.identity.source == .job, let size = self.conventions.catalog.jobs[key]?.gangSize { return size }
+        return self.objects.evictionRules(ofJob: key)?.parallelism ?? .max
+    }
+
     /// Sets each member's group and rank, and adds changed groups to `changes`. A group is left out if none of its
     /// members is bound or planned by Berth.
     private func report(_ gang: TrackedGang, _ changes: inout ClusterChanges) {
@@ -175,7 +184,9 @@ extension IncrementalImporter {
             let stopsAlone = membership.map { cost.peerLoss == .goesOn && optional.contains($0.group) } ?? true
             cost.sharedCause = !stopsAlone && cause.kind > cost.ownCause.kind ? cause : pod.causeOfJob
             if cost.suspension == .ofGang || cost.suspension == .ofLoosePods {
-                cost.suspension = isRigid && membership != nil ? .ofGang : .ofLoosePods
+                let stopsWhole: Bool =
+                    isRigid && membership != nil && resolution.groups[0].minMember >= self.jobSize(of: pod, in: gang)
+                cost.suspension = stopsWhole ? .ofGang : .ofLoosePods
             }
             guard state.group != membership?.group || state.rank != membership?.rank || state.stopCost != cost else {
                 continue
