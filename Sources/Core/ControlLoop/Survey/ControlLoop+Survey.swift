@@ -56,6 +56,8 @@ extension ControlLoop {
             }
         } catch {
             decision.violations = error.violations
+            // Turns that are left would request one analysis after another.
+            draft.loop.moves.forGangs.turns = SearchTurns()
         }
         draft.add(draft.loop.cleanups.survey(plan, after: decision.purchases, draft.view))
         draft.surveyPlaceholders(plan, snapshot, after: decision)
