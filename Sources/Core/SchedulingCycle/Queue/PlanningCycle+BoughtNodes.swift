@@ -39,15 +39,24 @@ extension PlanningCycle {
             && !self.membersBelowMinimum(of: unit).contains(where: \.usesDevices)
     }
 
+    /// Leaves out the nodes of the GPU models that the unit may not borrow.
+    private func confining(_ nodes: NodeBitset, for unit: DemandUnit) -> NodeBitset {
+        guard var allowed = self.guarantees.confined[unit.subject]?.nodes else { return nodes }
+        allowed.formIntersection(nodes)
+        return allowed
+    }
+
     private mutating func placeOnBoughtNodes(_ unit: DemandUnit) -> Bool {
         guard unit.hasBoughtNode else { return false }
         guard let pod = unit.singlePod else {
             let own: [NodeHolds.Hold] = self.standInHolds(of: unit)
             var nodes: NodeBitset = self.boughtNodes(of: [unit])
             for node in own.flatMap(\.nodes) { nodes.insert(node) }
-            return self.lifting(own) { $0.placeWhole(unit, on: nodes) }
+            let allowed: NodeBitset = self.confining(nodes, for: unit)
+            return self.lifting(own) { $0.placeWhole(unit, on: allowed) }
         }
         guard let node = self.snapshot.pods[pod].boughtNode.flatMap(self.snapshot.nodeIndex),
+            self.guarantees.confined[unit.subject]?.nodes.contains(node) ?? true,
             let candidate = self.state.fit(pod, on: node)
         else { return false }
         self.place(pod, candidate)
@@ -84,7 +93,9 @@ extension PlanningCycle {
         }
         var free: NodeBitset = self.reservedNodes(of: [unit])
         free.formUnion(passage.free)
-        return self.placeWhole(unit, on: free) || self.lifting(held) { $0.placeWhole(unit, on: passage.open) }
+        free = self.confining(free, for: unit)
+        let open: NodeBitset = self.confining(passage.open, for: unit)
+        return self.placeWhole(unit, on: free) || self.lifting(held) { $0.placeWhole(unit, on: open) }
     }
 
     /// Starts guaranteed work for which no node is coming on the nodes of borrowers. It would otherwise evict them.
