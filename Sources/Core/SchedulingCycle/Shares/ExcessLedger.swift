@@ -2,13 +2,13 @@ package import SchedulingModel
 
 /// Counts victims against what their owners hold above their guarantees, for each GPU model by itself.
 ///
-/// In a take-back, the last victim may take its owner below the guarantee. Otherwise one gang on the whole cluster could never be evicted. Each
-/// take-back lowers the sum of the excesses, so owners cannot evict each other in turn.
+/// In a take-back, the last victim may take its owner below the guarantee. Otherwise one gang on the whole cluster could
+/// never be evicted. Each take-back lowers the sum of the excesses, so owners cannot evict each other in turn.
 package struct ExcessLedger {
     package enum Purpose: Hashable, Sendable {
         /// The owner must exceed its guarantee even if only its largest victim stays.
         case takeBack
-        /// A job preempts the work of other teams. They keep their guarantees, unless each victim alone exceeds its own.
+        /// A job preempts other teams' work. A team keeps its guarantee, unless each victim alone exceeds that.
         case preemption(by: String)
     }
 
