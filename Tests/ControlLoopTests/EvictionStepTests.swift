@@ -208,3 +208,14 @@ struct EvictionStepTests {
         #expect(world.answerEvictions() == (resumes ? ["try a"] : []))
     }
 }
+
+extension CapacityWorld {
+    /// Answers the open evictions and dry runs, by default with success, and returns them in short form.
+    @discardableResult
+    mutating func answerEvictions(_ results: [String: ActionResult] = [:]) -> [String] {
+        let calls = exchange(&self.actions, with: []).filter { if case .evict = $0.kind { true } else { false } }
+        self.apply(calls.map { .finished($0.id, results[$0.target.key.name] ?? .succeeded) })
+        return calls.map { "\($0.isDryRun ? "try" : "evict") \($0.target.key.name)" }.sorted()
+    }
+
+}
