@@ -228,7 +228,7 @@ struct AuditorActionTests {
             finding(["a": off], [Self.pod("a", on: Self.n0) { $0.refusesDisruption = true }])
                 == "ml/a is moved against its mark at 1")
         #expect(
-            finding(["a": off], [pod], budget: 0) == "the budget budget does not allow what is moved off n0 at 1")
+            finding(["a": off], [pod], budget: 0) == "the budget budget does not allow what is moved off [n0] at 1")
         #expect(
             finding(["a": off], [Self.pod("a", on: Self.n0, gang: 2), Self.pod("b", on: Self.n1, gang: 2)])
                 == "gang ml/gang is moved without ml/b at 1")
@@ -237,7 +237,7 @@ struct AuditorActionTests {
                 == "[n0, n1] are emptied at once at 1")
         #expect(
             finding(["a": off], [pod, Self.pod("b", on: Self.n1, devices: 8)])
-                == "ml/a is moved off n0 and has no place at 1")
+                == "ml/a is moved off [n0] and has no place at 1")
     }
 
     // MARK: Calls and devices
