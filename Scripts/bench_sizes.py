@@ -79,10 +79,12 @@ def replay_berth(berth: str, jobs: list[Job], prices: dict[int, float], checkpoi
                          for gpus in prices],
         "prices": [{"instanceType": f"box{gpus}", "capacityType": "on-demand", "usdPerHour": usd}
                    for gpus, usd in prices.items()]}
-    rows = [("submit_s", "duration_s", "gpus", "checkpoint_s", "retries"), *((*job, checkpoint_seconds, 6) for job in jobs)]
+    header = ("submit_s", "duration_s", "gpus", "checkpoint_s", "retries")
+    rows = [header, *((*job, checkpoint_seconds, 6) for job in jobs)]
+    configuration = {"apiVersion": "berth.dev/v1alpha1", "kind": "BerthConfiguration", "pools": [pool]}
     with tempfile.TemporaryDirectory() as folder:
         settings, table = pathlib.Path(folder, "berth.yaml"), pathlib.Path(folder, "jobs.csv")
-        settings.write_text(json.dumps({"apiVersion": "berth.dev/v1alpha1", "kind": "BerthConfiguration", "pools": [pool]}))
+        settings.write_text(json.dumps(configuration))
         table.write_text("".join(",".join(map(str, row)) + "\n" for row in rows))
         command = [berth, "simulate", "jobs", "--jobs", str(table), "--config", str(settings), "-o", "json"]
         bill = json.loads(subprocess.run(command, capture_output=True, check=True).stdout)["bill"]
