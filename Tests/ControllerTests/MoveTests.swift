@@ -111,13 +111,12 @@ struct MoveTests {
     /// A pod on an on-demand node that an earlier controller process bought, at a time when spot machines are available
     /// again.
     private func dearNode() async throws -> SpotWorld {
+        // Without a minimum, the pod would avoid the empty node, and get spot at once.
         let world = try SpotWorld(
-            capacity: [Self.spot: 1, Self.onDemand: 1], configuration: Self.configuration())
-        // The pod would avoid an empty machine that is older than itself, and get spot at once.
-        world.addOwnedPod("a", runTime: "24h")
+            capacity: [Self.spot: 1, Self.onDemand: 1], configuration: Self.configuration { $0.minNodes = 1 })
         let claim = LaunchClaim(
             token: "berth-before-1", pool: "gpus", offering: Self.onDemand, count: 1,
-            sinceMillis: Int64(Date().timeIntervalSince1970 * 1000))
+            sinceMillis: Int64(Date().timeIntervalSince1970 * 1000) - 3_600_000)
         let machines = try await world.cloud.grow(
             LaunchRequest(pool: "gpus", offering: Self.onDemand, count: 1, clientToken: claim.token))
         var launched = claim
@@ -126,6 +125,7 @@ struct MoveTests {
         try await world.client.create(
             LaunchClaimObject.json(launched, namespace: "berth-system"),
             in: LaunchClaimObject.collection("berth-system"))
+        world.addOwnedPod("a", runTime: "24h")
         return world
     }
 
