@@ -3,8 +3,7 @@
 
 That autoscaler moves nothing. It puts a job on the fullest machine in use that has room, or else on a machine of the
 cheapest size that fits, and keeps an empty one for five minutes. The jobs are those of a list's first four days with up
-to 16 GPUs, at most two days long, thinned to about 40 GPUs in use. Each cell is Berth's bill divided by the plain one,
-and in brackets the minutes that a job waits longer, on average.
+to 16 GPUs, at most two days long, thinned to about 40 GPUs in use. Each cell is Berth's bill divided by the plain one.
 """
 import csv
 import gzip
@@ -49,10 +48,9 @@ def read_jobs(path: pathlib.Path) -> list[Job]:
     return jobs[::max(1, round(sum(seconds * gpus for _, seconds, gpus in jobs) / (4 * DAY * 40)))]
 
 
-def replay_plain(jobs: list[Job], prices: dict[int, float]) -> tuple[float, float]:
-    """The bill, and a job's mean delay in minutes."""
+def replay_plain(jobs: list[Job], prices: dict[int, float]) -> float:
+    """The bill in USD."""
     machines: list[Machine] = []
-    waited = 0
     for now, seconds, gpus in jobs:
         pod_count, pod_gpus = -(-gpus // 8), min(gpus, 8)
         size = min(size for size in prices if size >= pod_gpus)
@@ -65,13 +63,11 @@ def replay_plain(jobs: list[Job], prices: dict[int, float]) -> tuple[float, floa
         start = max(now, max(machine.ordered for machine in chosen) + BOOT_SECONDS)
         for machine in chosen:
             machine.gpus_until.append((pod_gpus, start + seconds))
-        waited += start - now
-    usd = sum(prices[machine.gpus] * (machine.deleted - machine.ordered) for machine in machines) / 3600
-    return usd, waited / len(jobs) / 60
+    return sum(prices[machine.gpus] * (machine.deleted - machine.ordered) for machine in machines) / 3600
 
 
-def replay_berth(berth: str, jobs: list[Job], prices: dict[int, float], checkpoint_seconds: int) -> tuple[float, float]:
-    """The same two figures. The jobs have the retries of an unedited Kubernetes Job."""
+def replay_berth(berth: str, jobs: list[Job], prices: dict[int, float], checkpoint_seconds: int) -> float:
+    """The bill in USD. The jobs have the retries of an unedited Kubernetes Job."""
     pool = {
         "name": "gpus", "zones": ["a"], "capacityTypes": ["on-demand"], "bootSeconds": BOOT_SECONDS,
         "instanceTypes": [f"box{gpus}" for gpus in prices],
@@ -88,7 +84,7 @@ def replay_berth(berth: str, jobs: list[Job], prices: dict[int, float], checkpoi
         table.write_text("".join(",".join(map(str, row)) + "\n" for row in rows))
         command = [berth, "simulate", "jobs", "--jobs", str(table), "--config", str(settings), "-o", "json"]
         bill = json.loads(subprocess.run(command, capture_output=True, check=True).stdout)["bill"]
-    return bill["usd"], bill["meanDelayMinutes"]
+    return float(bill["usd"])
 
 
 def main() -> None:
@@ -97,9 +93,8 @@ def main() -> None:
     for fleet, prices in FLEETS.items():
         for path in sorted(options.lists.glob("*.csv.gz")):
             jobs = read_jobs(path)
-            plain_usd, plain_minutes = replay_plain(jobs, prices)
-            results = [replay_berth(options.berth, jobs, prices, seconds) for seconds in (0, 1800)]
-            cells = [f"{usd / plain_usd:.3f} ({minutes - plain_minutes:+.1f})" for usd, minutes in results]
+            plain_usd = replay_plain(jobs, prices)
+            cells = [f"{replay_berth(options.berth, jobs, prices, seconds) / plain_usd:.3f}" for seconds in (0, 1800)]
             print(f"| {fleet} | {path.name.removesuffix('.csv.gz')} | {' | '.join(cells)} |", flush=True)
 
 
