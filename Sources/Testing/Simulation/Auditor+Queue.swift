@@ -40,7 +40,14 @@ extension Auditor {
                 if pod.group != nil, let gang = held.workload.gang, Self.lacksOnlyExtraMembers(gang, in: placements) {
                     continue
                 }
-                if held.cause == .newNodes, Self.mayPassPurchase(pod, in: placements, policy) { continue }
+                if held.cause == .newNodes {
+                    // What such pods of the same plan leave of the node is of no use to the purchase's work.
+                    let passing: [PodState] = placements.plan.assignments.filter { $0.node == name }
+                        .compactMap { snapshot.podIndex(of: $0.pod).map { snapshot.pods[$0] } }
+                        .filter { Self.mayPassPurchase($0, in: placements, policy) }
+                    if Self.mayPassPurchase(pod, in: placements, policy) { continue }
+                    if !node.takes(standIn, beside: others + passing) { continue }
+                }
                 self.report("\(target.key) takes the capacity of \(standIn.key) on \(node.name), at \(now)")
             }
         }
