@@ -47,13 +47,4 @@ struct WorkPaceTests {
         for count in 1...150 { pace.took(.milliseconds(20), until: self.start + .milliseconds(20 * count)) }
         #expect(pace.nextStart == self.start + .milliseconds(4850))
     }
-
-    @Test(
-        "an analysis pauses thirty times as long as it took, up to a second, and at least five times as long",
-        arguments: [(1, 30), (100, 1000), (3000, 15_000)])
-    func background(workMillis: Int, pauseMillis: Int) {
-        var pace = WorkPace.analysis
-        pace.took(.milliseconds(workMillis), until: self.start)
-        #expect(pace.nextStart == self.start + .milliseconds(pauseMillis))
-    }
 }

@@ -147,6 +147,7 @@ extension ChaosWorld {
         (options.brokenRule, options.keepsTrace, options.hasTeams, options.peersExit) = (
             rule, true, isCompany, isCompany
         )
+        options.analysisMillis = 0
         self.init(seed: 4, options: options)
         self.isHealing = true
         var pool = AuditorEndTests.pool()

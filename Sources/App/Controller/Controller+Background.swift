@@ -1,82 +1,68 @@
 import ControlLoop
 import SchedulingCycle
 
-/// The state of the analyses: at most one runs at a time, with pauses in between.
+/// The tasks of the analyses. At most one analysis runs at a time, and the loop says when the next may begin.
 struct BackgroundJob {
-    var pace = WorkPace.analysis
-    /// Whether a piece of work runs, or waits for the end of a pause.
-    var isStarted = false
+    /// The analysis that runs.
     var task: Task<Void, Never>?
-    var pause: Task<Void, Never>?
-    /// The longer pause of an analysis that nothing waits for.
-    var routinePace = WorkPace.routineAnalysis
-    var routinePause: Task<Void, Never>?
+    /// The wait for the next one.
+    var pause: (endMillis: Int64, task: Task<Void, Never>)?
     /// What the readers of the report wait for. It ends with the analysis, or after `longestReaderWait`.
     var readerWait: Task<Void, Never>?
-    /// Until when the work does not pause.
-    var urgentUntil = ContinuousClock.now
+    var longestReaderWait: Duration = .seconds(2)
 
-    static let longestReaderWait: Duration = .seconds(2)
-
-    /// Whether an analysis runs, or waits only because it is routine.
-    var isDue: Bool { self.isStarted && (self.pace.nextStart.map { $0 <= .now } ?? true) }
+    /// Whether an analysis runs, or waits for the end of a pause.
+    var isStarted: Bool { self.task != nil || self.pause != nil }
 }
 
 /// Runs the slow work that the loop asks for, and passes the results back. Placements go on meanwhile.
 extension Controller {
     func startBackgroundWork() {
-        let (wantsAnalysis, isRoutine, isPurchaseDue): (Bool, Bool, Bool) = self.loop.read {
-            ($0.wantsAnalysis, $0.isAnalysisRoutine, $0.isPurchaseDue)
+        guard self.analysisJob.task == nil, !self.isStopping else { return }
+        let start: Int64? = self.loop.read { $0.nextAnalysisMillis }
+        guard start != self.analysisJob.pause?.endMillis else { return }
+        self.analysisJob.pause.take()?.task.cancel()
+        guard let start else { return }
+        let now: Int64 = self.nowMillis
+        guard start > now else { return self.startAnalysis() }
+        let wait: Task<Void, Never> = Task {
+            try? await Task.sleep(for: .milliseconds(start - now))
+            guard !Task.isCancelled else { return }
+            self.analysisJob.pause = nil
+            self.startBackgroundWork()
         }
-        if wantsAnalysis { self.startAnalysis() }
-        if !isRoutine || isPurchaseDue { self.analysisJob.routinePause?.cancel() }
-        if isPurchaseDue { self.analysisJob.pause?.cancel() }
+        self.analysisJob.pause = (start, wait)
     }
 
-    /// Lets the analyses run without pauses for a while, so that an interrupted node's replacement is bought in time.
-    func hurryAnalyses() {
-        self.analysisJob.urgentUntil = .now + .seconds(15)
-        self.analysisJob.pause?.cancel()
-        self.analysisJob.routinePause?.cancel()
-    }
-
-    /// Brings `report` up to date for a reader while work waits. It ends a routine pause, but never the usual one.
+    /// Brings `report` up to date for a reader while work waits.
     package func refreshReport() async {
-        if self.analysisJob.isDue, self.analysisJob.readerWait == nil, self.loop.read({ $0.hasWaitingWork }) {
-            self.analysisJob.routinePause?.cancel()
-            self.analysisJob.readerWait = Task { try? await Task.sleep(for: BackgroundJob.longestReaderWait) }
+        if self.analysisJob.isStarted, self.analysisJob.readerWait == nil,
+            self.loop.hastenAnalysisForReader(atMillis: self.nowMillis)
+        {
+            let longest: Duration = self.analysisJob.longestReaderWait
+            self.analysisJob.readerWait = Task { try? await Task.sleep(for: longest) }
+            self.startBackgroundWork()
         }
         await self.analysisJob.readerWait?.value
     }
 
     /// Waits for the work in progress. Call it only while the controller is stopping.
     func endBackgroundWork() async {
-        self.analysisJob.pause?.cancel()
-        self.analysisJob.routinePause?.cancel()
+        self.analysisJob.pause?.task.cancel()
         await self.analysisJob.task?.value
         self.analysisJob = BackgroundJob()
     }
 
     private func startAnalysis() {
-        var job = self.analysisJob
-        guard !job.isStarted, !self.isStopping else { return }
-        job.isStarted = true
-        job.pause = job.urgentUntil > .now ? nil : Task { [pace = job.pace] in await pace.wait() }
-        job.routinePause = job.pause != nil ? Task { [pace = job.routinePace] in await pace.wait() } : nil
-        self.analysisJob = job
-        let pauses = [job.pause, job.routinePause]
         self.analysisJob.task = Task {
-            for pause in pauses { await pause?.value }
             guard !self.isStopping else { return }
             let before = self.analysisThread.cpuTime
             await self.analyze()
             // CPU time, because waiting for a busy machine should not earn a pause too.
             let time = self.analysisThread.cpuTime - before
             self.metrics.observe(.backgroundWork, ["analysis"], time.inSeconds)
-            self.analysisJob.pace.took(time, until: .now)
-            self.analysisJob.routinePace = .routineAnalysis
-            self.analysisJob.routinePace.took(time, until: .now)
-            self.analysisJob.isStarted = false
+            self.loop.noteAnalysis(took: time, untilMillis: self.nowMillis)
+            self.analysisJob.task = nil
             self.analysisJob.readerWait.take()?.cancel()
             self.startBackgroundWork()
         }

@@ -477,7 +477,6 @@ public actor Controller {
         self.settleSpending()
         self.count(output.machineEvents)
         self.report(output.leftOverNodes)
-        if !output.noticeRecords.isEmpty { self.hurryAnalyses() }
         self.startBackgroundWork()
         self.sleepUntilDeadline()
     }

@@ -2,8 +2,6 @@
 package struct WorkPace: Sendable {
     /// The pause that work earns, as a multiple of its duration.
     private let pauses: Int
-    /// The same multiple for long work, whose pause would otherwise end at `longestPause`.
-    private let leastPauses: Int
     /// Pauses that add up to less than this are put off, and are forgotten if the work does not go on.
     private let allowance: Duration
     private let longestPause: Duration
@@ -14,18 +12,13 @@ package struct WorkPace: Sendable {
     static let following = WorkPace(pauses: 5, allowance: .milliseconds(150), longestPause: .seconds(2))
     /// A new pod waits only while imports and cycles take more than half of the time.
     static let placing = WorkPace(pauses: 2, allowance: .milliseconds(150), longestPause: .seconds(1))
-    /// Quick analyses take a thirtieth of the time, and slow ones a sixth.
-    static let analysis = WorkPace(pauses: 30, allowance: .zero, longestPause: .seconds(1), leastPauses: 5)
-    /// While nothing changes for a waiting pod, analyses take a hundredth of the time.
-    static let routineAnalysis = WorkPace(pauses: 100, allowance: .zero, longestPause: .seconds(30))
     /// A dry run's packing estimate takes a hundredth of the time, after its first 100 ms.
     static let packingEstimate = WorkPace(pauses: 100, allowance: .seconds(10), longestPause: .seconds(600))
     /// Preparing a plan for the extender takes about a fifth of the time at most.
     package static let extender = WorkPace(pauses: 5, allowance: .milliseconds(150), longestPause: .seconds(1))
 
-    private init(pauses: Int, allowance: Duration, longestPause: Duration, leastPauses: Int = 0) {
+    private init(pauses: Int, allowance: Duration, longestPause: Duration) {
         self.pauses = pauses
-        self.leastPauses = leastPauses
         self.allowance = allowance
         self.longestPause = longestPause
     }
@@ -35,7 +28,7 @@ package struct WorkPace: Sendable {
 
     package mutating func took(_ time: Duration, until end: ContinuousClock.Instant) {
         let earned = max(self.pausedUntil ?? end, end) + time * self.pauses
-        self.pausedUntil = min(earned, end + max(self.longestPause, time * self.leastPauses))
+        self.pausedUntil = min(earned, end + self.longestPause)
     }
 
     /// Returns at `nextStart`, or when the task is cancelled.

@@ -66,9 +66,10 @@ public struct ControlLoop: Sendable {
     var kept = KeptSnapshot()
     /// The planner's indexed form of the cluster of the last plan. The search for moves and the next cycle reuse it.
     @Indirect var compiled = CompiledCluster()
-    /// If the loop `worksInBackground`, its cycles use these three, and only the copy for an analysis fills `compiled`.
+    /// If the loop `worksInBackground`, its cycles use these four, and only the copy for an analysis fills `compiled`.
     var placer: Placer
     var analyses = Analyses()
+    var analysisPace: AnalysisPace = AnalysisPace()
     var lastPlacement: (cycle: UInt64, time: Instant, outcome: PlanOutcome)?
     /// The time of the last event.
     var lastMillis: Instant = .min
@@ -145,6 +146,7 @@ public struct ControlLoop: Sendable {
         self.advance(events, atMillis: time)
         var output = self.outbox.takeOutput()
         output.statusWrites = self.bookings.takeWrites(atMillis: self.now.millis)
+        if !output.noticeRecords.isEmpty { self.analysisPace.hurry(self.now) }
         return output
     }
 

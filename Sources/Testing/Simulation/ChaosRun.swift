@@ -46,6 +46,8 @@ public struct ChaosOptions: Hashable, Sendable {
     package var hasEverything = false
     /// Whether work arrives in bursts at a cloud without faults, so that no machine may stay unused.
     package var isRush: Bool = false
+    /// The CPU time of an analysis, from which the loop derives its pauses. Nil to let the seed decide.
+    package var analysisMillis: Int?
     /// A rule that the simulated Berth breaks on purpose, to test that the auditor detects it.
     public var brokenRule: BrokenRule?
 

@@ -2,7 +2,7 @@ import ControlLoop
 import SchedulingCycle
 import SchedulingModel
 
-/// Runs the analyses of the replicas. Their results are delayed, overtaken by later ones, or lost.
+/// Runs the analyses of the replicas at the loop's own pace. Their results are delayed, overtaken by later ones, or lost.
 extension ChaosWorld {
     /// Passes an analysis to a loop, and keeps its contents out of the trace.
     struct AnalysisResult: CustomStringConvertible {
@@ -13,13 +13,15 @@ extension ChaosWorld {
 
     mutating func startAnalysis(of index: Int) {
         let time = self.now + self.replicas[index].clockOffset
-        guard !self.replicas[index].isAnalyzing,
-            let analysis = self.replicas[index].loop.takeAnalysisRequest(atMillis: time)?.run()
-        else { return }
+        guard !self.replicas[index].isAnalyzing, let start = self.replicas[index].loop.nextAnalysisMillis else {
+            return
+        }
+        guard start <= time else { return self.pause(index, untilMillis: start - self.replicas[index].clockOffset) }
+        guard let analysis = self.replicas[index].loop.takeAnalysisRequest(atMillis: time)?.run() else { return }
         self.replicas[index].isAnalyzing = true
         let result = AnalysisResult { $0.receive(analysis) }
         let generation = self.replicas[index].generation
-        var end = self.now + Int64(self.generator.int(in: 1...40))
+        var end = self.now + Int64(self.generator.int(in: 1...max(40, self.analysisMillis)))
         var arrival: Int64? = end
         switch self.isHealing ? -1 : self.generator.int(in: 0...19) {
         case 0, 1:
@@ -38,6 +40,11 @@ extension ChaosWorld {
         self.queue.schedule(.endAnalysis(index, generation: generation), atMillis: end + 1)
     }
 
+    private mutating func pause(_ index: Int, untilMillis end: Int64) {
+        guard exchange(&self.replicas[index].pauseEndMillis, with: end) != end else { return }
+        self.queue.schedule(.endPause(index), atMillis: end)
+    }
+
     mutating func receive(_ result: AnalysisResult, by index: Int, _ generation: Int) {
         guard self.replicas[index].isAlive, self.replicas[index].generation == generation else { return }
         result.deliver(&self.replicas[index].loop)
@@ -47,6 +54,8 @@ extension ChaosWorld {
     mutating func endAnalysis(of index: Int, _ generation: Int) {
         guard self.replicas[index].isAlive, self.replicas[index].generation == generation else { return }
         self.replicas[index].isAnalyzing = false
+        self.replicas[index].loop.noteAnalysis(
+            took: .milliseconds(self.analysisMillis), untilMillis: self.now + self.replicas[index].clockOffset)
         self.startAnalysis(of: index)
     }
 }

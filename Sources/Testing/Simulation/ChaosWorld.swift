@@ -12,8 +12,9 @@ struct ChaosWorld {
         case wake(Int, generation: Int)
         /// A result of slow work reaches a replica.
         case receive(Int, generation: Int, AnalysisResult)
-        /// A replica may start its next analysis.
         case endAnalysis(Int, generation: Int)
+        /// A replica may start its next analysis.
+        case endPause(Int)
         /// A call reaches the API server.
         case land(Call)
         case reply(Int, generation: Int, ActionID, ActionResult)
@@ -87,6 +88,8 @@ struct ChaosWorld {
     let hasModels: Bool
     /// Whether plans have fixes and bounds. These are slow, and only advice.
     let searchesFixes: Bool
+    /// The CPU time that an analysis is said to take, which sets the pauses: none, 1 and 4 s, or 1.5 and 30 s.
+    let analysisMillis: Int
     var memories: RecordsInMemory = RecordsInMemory()
     /// The launch that the node group of each offering records as open.
     var openLaunches: [OfferingKey: OpenLaunch] = [:]
@@ -149,6 +152,7 @@ struct ChaosWorld {
         self.hasLateMembers = hasEverything || seed % 8 == 5
         self.nodesStartInParts = seed % 4 == 3
         self.searchesFixes = seed % 10 == 9
+        self.analysisMillis = options.analysisMillis ?? [0, 40, 40, 300, 300, 300, 300, 300][Int(seed % 23 % 8)]
         self.generator = SeededGenerator(seed: seed)
         self.kueue = options.hasKueue ?? (hasEverything || seed % 17 == 16) ? SimulatedKueue() : nil
         let hasNeighbour = options.hasNeighbour ?? (options.seller == nil && self.kueue == nil && seed % 13 == 12)
@@ -216,6 +220,7 @@ struct ChaosWorld {
         case .wake(let replica, let generation): self.wake(replica, generation)
         case .receive(let replica, let generation, let result): self.receive(result, by: replica, generation)
         case .endAnalysis(let replica, let generation): self.endAnalysis(of: replica, generation)
+        case .endPause(let replica): if self.replicas[replica].isAlive { self.startAnalysis(of: replica) }
         case .land(let call): self.land(call)
         case .reply(let replica, let generation, let id, let result): self.reply(replica, generation, id, result)
         case .landPool(let call): self.land(call)

@@ -19,6 +19,8 @@ struct SimulatedReplica {
     var failingWatch: Int?
     var wakeAtMillis: Int64?
     var isAnalyzing = false
+    /// When the last pause between two analyses ends.
+    var pauseEndMillis: Int64?
     /// How far the process's clock is ahead of the simulation's, after suspensions and jumps.
     var clockOffset: Int64 = 0
     /// UIDs of the pods whose release or binding the process has requested.

@@ -27,6 +27,9 @@ struct Analyses: Sendable {
 
     var isWanted: Bool { self.present.wishes > self.published.wishes }
 
+    /// Whether the result of the last request is still missing. `reach` then lacks the changes before that request.
+    var isAwaiting: Bool { self.awaited != nil }
+
     mutating func want(after reach: ChangeReach) {
         self.present.wishes += 1
         self.note(reach)

@@ -1,11 +1,38 @@
 import SchedulingCycle
 import SchedulingModel
 
-/// The slow work of a loop that `worksInBackground`. The caller takes a request when it has time, runs it on another
-/// thread, and passes the result to `receive`. Results may come late, out of order or never. Only that of the newest
-/// request is used, and the work stays wanted until it has come.
+/// The slow work of a loop that `worksInBackground`. The caller takes a request at `nextAnalysisMillis`, runs it on another
+/// thread, passes the result to `receive`, and the time that it took to `noteAnalysis`. Results may come late, out of order
+/// or never. Only that of the newest request is used, and the work stays wanted until it has come.
 extension ControlLoop {
     package var wantsAnalysis: Bool { self.analyses.isWanted && self.now >= self.holdRecord.recallEnd }
+
+    /// When the next analysis may begin, which may be in the past. Nil unless `wantsAnalysis`.
+    package var nextAnalysisMillis: Int64? {
+        guard self.wantsAnalysis else { return nil }
+        if self.isPurchaseDue { return self.now.millis }
+        let canWait: Bool = self.isIdleStandby || !self.analyses.isAwaiting && self.isAnalysisRoutine
+        return (canWait ? self.analysisPace.longPauseEnd : self.analysisPace.pauseEnd).millis
+    }
+
+    /// Begins the pause after an analysis that has used this much CPU time.
+    package mutating func noteAnalysis(took duration: Duration, untilMillis end: Int64) {
+        self.analysisPace.took(duration, until: Instant(millis: end))
+    }
+
+    /// Ends the long pause for a reader of the report, if work may be waiting. The usual pause is never cut short.
+    ///
+    /// - Returns: Whether the reader should wait for the analysis.
+    package mutating func hastenAnalysisForReader(atMillis time: Int64) -> Bool {
+        guard self.analysisPace.pauseEnd.millis <= time,
+            self.hasWaitingWork || self.isIdleStandby && !self.isAnalysisRoutine
+        else { return false }
+        self.analysisPace.endLongPause()
+        return true
+    }
+
+    /// Whether only readers use the analyses of this process, and another process does the work.
+    private var isIdleStandby: Bool { self.role == .standby && !self.configuration.isDryRun }
 
     /// Whether nothing has changed for any waiting pod. The report, and the search for empty nodes, can wait longer.
     package var isAnalysisRoutine: Bool {
@@ -17,7 +44,7 @@ extension ControlLoop {
     }
 
     /// Whether the last published analysis has left any pod without a node.
-    package var hasWaitingWork: Bool { self.analyses.waitingWork.podCount > 0 }
+    private var hasWaitingWork: Bool { self.analyses.waitingWork.podCount > 0 }
 
     /// Whether a workload could start now, and waits only for the analysis.
     package var isAnalysisAwaited: Bool {

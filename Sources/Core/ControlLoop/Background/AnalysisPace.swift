@@ -1,0 +1,25 @@
+/// The pauses between analyses, which limit the share of the time that they take.
+struct AnalysisPace: Sendable {
+    /// Quick analyses take a thirtieth of the time, and slow ones a sixth.
+    private(set) var pauseEnd: Instant = .min
+    /// Analyses that nothing waits for take a hundredth of the time, but run at least every 30 s.
+    private(set) var longPauseEnd: Instant = .min
+    private var hurryEnd: Instant = .min
+
+    private static let hurryMillis: Int64 = 15_000
+
+    /// Begins the pauses after an analysis.
+    mutating func took(_ time: Duration, until end: Instant) {
+        guard end >= self.hurryEnd else { return }
+        func millis(_ pause: Duration) -> Int64 { Int64(pause / .milliseconds(1)) }
+        self.pauseEnd = end + millis(min(time * 30, max(.seconds(1), time * 5)))
+        self.longPauseEnd = max(self.pauseEnd, end + millis(min(time * 100, .seconds(30))))
+    }
+
+    /// Lets analyses run without pauses for a while, so that an interrupted node's replacement is bought in time.
+    mutating func hurry(_ now: Instant) {
+        (self.pauseEnd, self.longPauseEnd, self.hurryEnd) = (.min, .min, now + Self.hurryMillis)
+    }
+
+    mutating func endLongPause() { self.longPauseEnd = self.pauseEnd }
+}

@@ -1,0 +1,87 @@
+import ControlLoop
+import SchedulingModel
+import TestSupport
+import Testing
+
+@Suite("The pause after an analysis")
+struct AnalysisPaceTests {
+    private static let newNode: Event = .nodeChanged(.gpu("new", count: 8))
+    private static let otherPod: Event = .podChanged(
+        ObservedPod(state: .gpu("web", count: 0, on: "cpu"), uid: "web", version: 1, mechanism: .binding))
+
+    /// A loop whose analysis has ended at second 1, and which has then seen the event.
+    private static func loop(
+        after event: Event, cpuMillis: Int = 100, leads: Bool = true, isDryRun: Bool = false, hasWork: Bool = false
+    ) -> ControlLoop {
+        var configuration: ControlLoopConfiguration = .releasingAtOnce
+        configuration.isDryRun = isDryRun
+        var loop: ControlLoop = ControlLoop(configuration: configuration)
+        let waiting: ObservedPod = ObservedPod(state: .gpu("w", count: 8), uid: "w", version: 1, mechanism: .binding)
+        let cluster: ObservedCluster = ObservedCluster(nodes: [.gpu("cpu", count: 0)], pods: hasWork ? [waiting] : [])
+        _ = loop.drive((leads ? [.leadershipGained] : []) + [.observed(cluster)], atMillis: 0)
+        #expect(loop.nextAnalysisMillis == nil)
+        loop.noteAnalysis(took: .milliseconds(cpuMillis), untilMillis: 1000)
+        _ = loop.step([event], atMillis: 1000)
+        return loop
+    }
+
+    @Test(
+        "is thirty times its CPU time, up to a second, and at least five times that time",
+        arguments: [(1, Int64(30)), (100, 1000), (3000, 15_000)])
+    func usual(cpuMillis: Int, pauseMillis: Int64) {
+        #expect(Self.loop(after: Self.newNode, cpuMillis: cpuMillis).nextAnalysisMillis == 1000 + pauseMillis)
+    }
+
+    @Test(
+        "is a hundred times that time, up to 30 s, if nothing has changed for a waiting pod",
+        arguments: [(1, Int64(100)), (3000, 30_000), (10_000, 50_000)])
+    func routine(cpuMillis: Int, pauseMillis: Int64) {
+        #expect(Self.loop(after: Self.otherPod, cpuMillis: cpuMillis).nextAnalysisMillis == 1000 + pauseMillis)
+    }
+
+    @Test("is long on a standby until it leads, but not in a dry run")
+    func standby() {
+        var loop: ControlLoop = Self.loop(after: Self.newNode, leads: false)
+        #expect(loop.nextAnalysisMillis == 11_000)
+        _ = loop.step([.leadershipGained], atMillis: 1000)
+        #expect(loop.nextAnalysisMillis == 2000)
+        #expect(Self.loop(after: Self.newNode, leads: false, isDryRun: true).nextAnalysisMillis == 2000)
+    }
+
+    @Test("stays short if the result of an urgent analysis is lost")
+    func lostResult() {
+        var loop: ControlLoop = Self.loop(after: Self.newNode)
+        _ = loop.takeAnalysisRequest(atMillis: 2000)
+        loop.noteAnalysis(took: .milliseconds(100), untilMillis: 3000)
+        #expect(loop.nextAnalysisMillis == 4000)
+    }
+
+    @Test(
+        "is cut to the usual one by a reader, if work waits and the usual one is over",
+        arguments: [(true, Int64(2000), true), (true, 1999, false), (false, 2000, false)])
+    func reader(hasWork: Bool, millis: Int64, isCut: Bool) {
+        var loop: ControlLoop = Self.loop(after: Self.otherPod, hasWork: hasWork)
+        #expect(loop.hastenAnalysisForReader(atMillis: millis) == isCut)
+        #expect(loop.nextAnalysisMillis == (isCut ? 2000 : 11_000))
+    }
+
+    @Test("is cut by the reader of a standby, whose last analysis may not know the waiting work")
+    func readerOfStandby() {
+        var loop: ControlLoop = Self.loop(after: Self.newNode, leads: false)
+        #expect(loop.hastenAnalysisForReader(atMillis: 2000) == true)
+        #expect(loop.nextAnalysisMillis == 2000)
+    }
+
+    @Test("ends with an interruption notice, and does not return for 15 s")
+    func interruption() {
+        var world: CapacityWorld = CapacityWorld.bought(1, pods: [])
+        world.loop.noteAnalysis(took: .seconds(1), untilMillis: world.now)
+        let notice: InterruptionNotice = InterruptionNotice(machine: MachineID("m1"), atMillis: world.now + 120_000)
+        _ = world.loop.step([.noticed(notice)], atMillis: world.now)
+        world.loop.requestAnalysis()
+        world.loop.noteAnalysis(took: .seconds(1), untilMillis: world.now + 14_999)
+        #expect(world.loop.nextAnalysisMillis == .min)
+        world.loop.noteAnalysis(took: .seconds(1), untilMillis: world.now + 15_000)
+        #expect(world.loop.nextAnalysisMillis == world.now + 20_000)
+    }
+}
