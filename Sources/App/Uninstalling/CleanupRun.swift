@@ -84,7 +84,7 @@ package struct CleanupRun: Sendable {
             status: errors.isEmpty ? .success : .unavailable)
     }
 
-    /// Empty if the caller may not list Jobs, like the Job of `helm uninstall` for a Berth that could not suspend any.
+    /// Empty if the caller may not list Jobs.
     private static func jobs(_ client: KubernetesClient) async throws(KubernetesError) -> [ManifestObject] {
         do throws(KubernetesError) {
             return try await client.list(JobSuspension.jobs).objects.sorted { $0.key < $1.key }

@@ -46,6 +46,11 @@ except that an upgrade does not grant a right that the installed release needs a
 {{- end }}
 {{- /* This right buys nothing, so an upgrade grants it too. */}}
 {{- $hasGuarantees := not (empty (dig "guarantees" nil (dig "queue" nil (.Values.configuration | default dict) | default dict))) }}
+{{- /* The upgrade that removes the guarantees keeps it, so that the new controller can resume the Jobs that the old one has suspended. */}}
+{{- if and (not $hasGuarantees) .Release.IsUpgrade }}
+{{- $before := lookup "v1" "ConfigMap" .Release.Namespace "berth" | dig "data" "berth.yaml" "{}" | fromYaml }}
+{{- $hasGuarantees = and (kindIs "map" $before.queue) (not (empty $before.queue.guarantees)) }}
+{{- end }}
 {{- $_ := set $rights "suspendJobs" (ternary .Values.suspendJobs $hasGuarantees (kindIs "bool" .Values.suspendJobs)) }}
 {{- toJson $rights }}
 {{- end }}

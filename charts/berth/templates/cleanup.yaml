@@ -30,12 +30,10 @@ rules:
   - apiGroups: [""]
     resources: [pods/status]
     verbs: [patch]
-  {{- if (include "berth.rights" . | fromJson).suspendJobs }}
-  # Jobs that a take-back has suspended.
+  # Jobs that a take-back has suspended, also under guarantees that have been removed since.
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [get, list, patch]
-  {{- end }}
   # Whether Karpenter would wait for a node's protected pods.
   - apiGroups: [karpenter.sh]
     resources: [nodeclaims]
