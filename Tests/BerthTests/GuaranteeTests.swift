@@ -38,6 +38,17 @@ struct GuaranteeTests {
         #expect(table.contains("evict a/more from n2, to take back borrowed GPUs"), "\(table)")
     }
 
+    @Test("a preview names the victims of a take-back that is not due yet")
+    func laterTakeBack() {
+        let waiting = SmallPlan.object(
+            "v1/Pod", "new", isExported: true, metadata: "namespace: b, creationTimestamp: '1970-01-01T00:16:30Z'",
+            "schedulerName: berth, \(SmallPlan.containers(gpus: 8))")
+        let table = Self.plan([
+            Self.pod("own", in: "a", on: "n1"), Self.pod("more", in: "a", on: "n2", consent: "true"), waiting,
+        ]).table
+        #expect(table.contains("takes back 8 GPUs for guarantees from a/more"), "\(table)")
+    }
+
     /// What `berth explain b/new` says, or `berth queue` in this format. The pod has waited for ten seconds, so it evicts no borrower yet.
     private static func explanation(beside objects: [String], queue: PlanFormat? = nil) -> String {
         let waiting = SmallPlan.object(
