@@ -73,20 +73,17 @@ struct ClusterUsageTests {
         #expect(pool.dollarsPerUsedHour.map { abs($0 - 148 / 18.24) < 1e-9 } ?? false)
     }
 
-    @Test(
-        "hours on a node that is gone are priced by the GPU's model; without a price, the rest is a lower bound",
-        arguments: [("H100", 96), ("T4", 60), ("other", nil)] as [(String, Double?)])
-    func goneNode(model: String, expected: Double?) throws {
+    @Test("hours on a node that is gone borrow no price, so the rest is a lower bound")
+    func goneNode() throws {
         let devices = Self.devices([
             Self.use(["UUID": "a", "Hostname": "n1", "modelName": "H100", "pod": "a", "namespace": "ml"], 50),
-            Self.use(["UUID": "b", "Hostname": "gone", "modelName": model, "pod": "b", "namespace": "ml"], 50),
+            Self.use(["UUID": "b", "Hostname": "gone", "modelName": "H100", "pod": "b", "namespace": "ml"], 50),
         ])
         let node = NodeState(name: NodeName("n1"), allocatable: ResourceAmounts([.nvidiaGPU: 1]))
         let usage = ClusterUsage(
             devices, in: ClusterSnapshot(nodes: [node], pods: []), hours: 24, poolName: { _ in nil },
-            dollarsPerHour: { _ in 2 }, dollarsPerCardHour: { ["H100": 9, "T4": 0.5][$0] })
+            dollarsPerHour: { _ in 2 })
         let row = try #require(usage.namespaces.first)
-        #expect(row.dollars == expected && row.dollarsAtLeast == expected ?? 48)
-        #expect(row.estimatedHours == (expected == nil ? 0 : 24))
+        #expect(row.dollars == nil && row.dollarsAtLeast == 48 && usage.goneHours == 24)
     }
 }

@@ -19,6 +19,7 @@ private struct Exporter: HTTPTransport {
     }
 
     static let now: Int64 = 1_700_000_000
+    static let day: UsagePeriod = UsagePeriod(hours: 24, until: Self.now)
     let series: [Series]
 
     func send(_ request: HTTPRequest) async throws(HTTPTransportError) -> HTTPResponse {
@@ -72,7 +73,7 @@ struct MisleadingUsageTests {
     func hung() async throws {
         let usage = try await Self.usage(.init(labels: Self.train(), hours: 9, hoursSinceBusy: 6))
         #expect(usage.idlers.map(\.row.name) == ["ml/train"] && usage.idlers.map(\.idleHours) == [6])
-        #expect(UsageReport(usage: usage, endSeconds: Exporter.now).table.contains("since 2023-11-14T16:13:00Z"))
+        #expect(UsageReport(usage: usage, period: Exporter.day).table.contains("since 2023-11-14T16:13:00Z"))
     }
 
     @Test("a job is not idle while one of its GPUs works, or in its first hour on a new GPU")
@@ -97,9 +98,9 @@ struct MisleadingUsageTests {
         let usage = try await Self.usage(
             .init(labels: Self.train(["cluster": "prod"])),
             .init(labels: Self.train(["cluster": "staging", "UUID": "b", "Hostname": "s1"])))
-        #expect(usage.total.hours == 24 && usage.total.dollars == 24 && usage.total.estimatedHours == 0)
+        #expect(usage.total.hours == 24 && usage.total.dollars == 24 && usage.goneHours == 0)
         #expect(usage.otherClusters == ["staging"] && usage.foreignNodeCount == 0)
-        #expect(UsageReport(usage: usage, endSeconds: Exporter.now).warnings.contains("left out: staging"))
+        #expect(UsageReport(usage: usage, period: Exporter.day).warnings.contains("left out: staging"))
     }
 
     @Test("nodes of another cluster under an unknown label are reported, and a selector leaves them out")
@@ -115,7 +116,7 @@ struct MisleadingUsageTests {
         let usage = try await Self.usage(
             .init(labels: Self.train(["namespace": "gpu-operator", "pod": "nvidia-dcgm-exporter-x"])))
         #expect(usage.total.hours == 24 && usage.namespaces.isEmpty && usage.workloads.isEmpty && usage.lacksPodLabels)
-        #expect(UsageReport(usage: usage, endSeconds: Exporter.now).warnings.contains("DCGM_EXPORTER_KUBERNETES"))
+        #expect(UsageReport(usage: usage, period: Exporter.day).warnings.contains("DCGM_EXPORTER_KUBERNETES"))
     }
 
     @Test("a free GPU is on its neighbour's node if the exporter reports its own pod's name as the host")

@@ -8,20 +8,24 @@ struct UsageCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "usage",
         abstract:
-            "Shows GPU utilization by namespace, gang and pool, and which workloads hold idle GPUs.",
+            "Shows each team's dollars and evictions, GPU utilization, and which workloads hold idle GPUs.",
         discussion: """
-            Reads dcgm-exporter's metrics from Prometheus, and nodes and pods from the cluster. Changes nothing.
+            Reads the metrics of Berth and dcgm-exporter from Prometheus, and nodes and pods from the cluster. Changes nothing.
 
               berth usage --prometheus http://127.0.0.1:9090
               berth usage --config berth.yaml --hours 168 -o json
+              berth usage --config berth.yaml --month last -o csv
 
             Exit codes: 0 done, 64 usage, 65 bad input, 69 Prometheus or the cluster cannot be read.
             """)
 
     @OptionGroup var prometheus: PrometheusOptions
 
-    @Option(help: "Number of hours to look back.")
-    var hours = 24
+    @Option(help: "Number of hours to look back. Default: 24.")
+    var hours: Int?
+
+    @Option(help: "A calendar month in UTC: 2026-12, last or this.")
+    var month: String?
 
     @Option(help: "Read only the series with this label, as LABEL=VALUE. May be repeated.")
     var selector: [String] = []
@@ -41,13 +45,27 @@ struct UsageCommand: AsyncParsableCommand {
     var context: String?
 
     @Option(name: .shortAndLong, help: "What to print.")
-    var output: OutputFormat = .table
+    var output: UsageFormat = .table
 
     func validate() throws {
-        guard (1...8760).contains(self.hours) else {
-            throw ValidationError("--hours: found \(self.hours), expected 1 to 8760")
-        }
+        _ = try self.period()
         _ = try self.labels()
+    }
+
+    private func period() throws -> UsagePeriod {
+        let now: Int64 = Int64(Date().timeIntervalSince1970)
+        guard let month else {
+            let hours: Int = self.hours ?? 24
+            guard (1...8760).contains(hours) else {
+                throw ValidationError("--hours: found \(hours), expected 1 to 8760")
+            }
+            return UsagePeriod(hours: hours, until: now)
+        }
+        guard self.hours == nil else { throw ValidationError("--month cannot be combined with --hours") }
+        guard let period = UsagePeriod(month: month, atSeconds: now) else {
+            throw ValidationError("--month: found \(month), expected last, this, or a month that has begun, as 2026-12")
+        }
+        return period
     }
 
     private func labels() throws -> [String: String] {
@@ -62,10 +80,12 @@ struct UsageCommand: AsyncParsableCommand {
 
     func run() async throws {
         var run = UsageRun(
-            prometheus: self.prometheus.settings(besides:), hours: self.hours,
+            prometheus: self.prometheus.settings(besides:), period: try self.period(),
             configurationFile: self.configurationFile,
             files: self.files, kubeconfig: self.kubeconfig, context: self.context, output: self.output)
         run.selector = try self.labels()
-        throw Terminal.write(await run.respond(atSeconds: Int64(Date().timeIntervalSince1970)))
+        throw Terminal.write(await run.respond())
     }
 }
+
+extension UsageFormat: ExpressibleByArgument {}

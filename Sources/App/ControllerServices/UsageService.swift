@@ -39,7 +39,7 @@ struct UsageService: Service {
                 hours: Self.hours, until: Int64(Date().timeIntervalSince1970))
             let usage = ClusterUsage(
                 devices, in: snapshot, hours: hours, poolName: NodePrices.poolName,
-                dollarsPerHour: self.prices.dollarsPerHour, dollarsPerCardHour: self.prices.dollarsPerCardHour)
+                dollarsPerHour: self.prices.dollarsPerHour)
             Self.export(usage, to: self.controller.metrics)
             return devices.isEmpty
                 ? "Prometheus has no metrics of dcgm-exporter: check that it is installed and scraped" : ""

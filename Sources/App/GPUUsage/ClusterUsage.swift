@@ -14,8 +14,6 @@ public struct ClusterUsage: Hashable, Sendable {
         public var dollars: Double? = 0
         /// The cost of the hours that have a price.
         public var dollarsAtLeast = 0.0
-        /// The hours on nodes that are gone, whose price is estimated from the GPU's model.
-        public var estimatedHours = 0.0
 
         public var use: Double { self.hours > 0 ? self.usedHours / self.hours : 0 }
         public var memoryUse: Double? {
@@ -26,7 +24,7 @@ public struct ClusterUsage: Hashable, Sendable {
             self.usedHours > 0 ? self.dollars.map { $0 / self.usedHours } : nil
         }
 
-        mutating func add(_ device: DeviceUsage, dollarsPerHour: Double?, isEstimate: Bool) {
+        mutating func add(_ device: DeviceUsage, dollarsPerHour: Double?) {
             self.hours += device.hours
             self.usedHours += device.usedHours
             if let memory = device.memoryMiB {
@@ -34,7 +32,6 @@ public struct ClusterUsage: Hashable, Sendable {
                 self.memoryMiBHoursHeld += memory * device.hours
             }
             self.dollarsAtLeast += (dollarsPerHour ?? 0) * device.hours
-            if isEstimate { self.estimatedHours += device.hours }
             self.dollars = self.dollars.flatMap { sum in dollarsPerHour.map { sum + $0 * device.hours } }
         }
     }
@@ -62,6 +59,8 @@ public struct ClusterUsage: Hashable, Sendable {
     package var otherClusters: [String]
     /// The number of nodes that report GPUs now, and are not in the cluster. Their hours are included.
     package var foreignNodeCount: Int
+    /// The GPU-hours on nodes that are gone. They have no price, because their capacity type is unknown.
+    package var goneHours: Double
     /// Whether pods hold GPUs, and no series names a pod.
     package var lacksPodLabels: Bool
 
@@ -73,11 +72,9 @@ public struct ClusterUsage: Hashable, Sendable {
     /// - Parameters:
     ///   - poolName: The pool of a node; nil if it is in none.
     ///   - dollarsPerHour: The price of a node; nil if unknown.
-    ///   - dollarsPerCardHour: The price of one GPU of a model; nil if unknown. Used for nodes that are gone, unless
-    ///     existing nodes have that model: then their average counts.
     public init(
         _ devices: [DeviceUsage], in snapshot: ClusterSnapshot, hours: Double, poolName: (NodeState) -> String?,
-        dollarsPerHour: (NodeState) -> Double?, dollarsPerCardHour: (String) -> Double? = { _ in nil }
+        dollarsPerHour: (NodeState) -> Double?
     ) {
         let scope = UsageScope(devices, in: snapshot)
         let devices = scope.devices
@@ -93,39 +90,32 @@ public struct ClusterUsage: Hashable, Sendable {
                 nodes[pair.0.node] = node
             }
         }
+        let knowsEnds: Bool = devices.contains { $0.recent != nil }
         let located = zip(devices, pods).map { device, pod in
-            let names = [pod?.node, NodeName(device.node), nodeByHost[device.node]]
+            // An earlier pod with the same name may have run on another node.
+            let isSamePod: Bool = !knowsEnds || device.recent?.isCurrent == true
+            let names = [isSamePod ? pod?.node : nil, NodeName(device.node), nodeByHost[device.node]]
             let node = names.compactMap { $0.flatMap(snapshot.nodeIndex(of:)) }.first
             let state = node.map { snapshot.nodes[$0] }
             let price = state.flatMap(dollarsPerHour).map { $0 / Double(max(1, cardsByNode[device.node] ?? 1)) }
             return (device: device, pod: pod, state: state, price: price)
         }
-        let estimates = Dictionary(grouping: located, by: \.device.model).reduce(into: [String: Double]()) {
-            all, entry in
-            guard let model = entry.key else { return }
-            let (existing, prices) = (entry.value.contains { $0.state != nil }, entry.value.compactMap(\.price))
-            all[model] =
-                existing
-                ? (prices.isEmpty ? nil : prices.reduce(0, +) / Double(prices.count)) : dollarsPerCardHour(model)
-        }
-        for (device, pod, state, known) in located {
-            let estimate = state == nil ? device.model.flatMap { estimates[$0] } : nil
-            let (price, isEstimate) = (known ?? estimate, estimate != nil)
-            self.total.add(device, dollarsPerHour: price, isEstimate: isEstimate)
+        for (device, pod, state, price) in located {
+            self.total.add(device, dollarsPerHour: price)
             let pool = state.flatMap(poolName) ?? "-"
-            pools[pool, default: Row(name: pool)].add(device, dollarsPerHour: price, isEstimate: isEstimate)
+            pools[pool, default: Row(name: pool)].add(device, dollarsPerHour: price)
             // Skip pods that request no devices. Unless Prometheus renames the labels, an unused GPU has the labels of
             // the dcgm-exporter pod.
             guard let key = device.pod, pod.map({ $0.deviceCount > 0 }) ?? true else { continue }
-            namespaces[key.namespace, default: Row(name: key.namespace)].add(
-                device, dollarsPerHour: price, isEstimate: isEstimate)
+            namespaces[key.namespace, default: Row(name: key.namespace)].add(device, dollarsPerHour: price)
             let name = pod.flatMap(hierarchy.gang(of:))?.description ?? "\(key)"
-            workloads[name, default: Row(name: name)].add(device, dollarsPerHour: price, isEstimate: isEstimate)
+            workloads[name, default: Row(name: name)].add(device, dollarsPerHour: price)
             if let pod, pod.node != nil, !pod.isTerminating {
                 running[name, default: []].append(device)
             }
         }
         self.hours = hours
+        self.goneHours = located.reduce(0) { $0 + ($1.state == nil ? $1.device.hours : 0) }
         self.otherClusters = scope.otherClusters
         self.foreignNodeCount =
             Set(located.filter { $0.state == nil && $0.device.recent?.isCurrent == true }.map(\.device.node)).count

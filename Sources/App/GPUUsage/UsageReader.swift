@@ -1,7 +1,7 @@
 public import PrometheusClient
 import SchedulingModel
 
-/// Reads the GPU metrics of dcgm-exporter from Prometheus.
+/// Reads the GPU metrics of dcgm-exporter, and the controller's counters, from Prometheus.
 public struct UsageReader: Sendable {
     private let client: PrometheusClient
     /// Only series that have these labels, with these values, are read.
@@ -45,6 +45,17 @@ public struct UsageReader: Sendable {
         let covered = min(Double(hours), interval.map { most * $0 / 3600 } ?? Double(hours))
         let whole = interval.map { covered * 3600 / $0 }
         return (Self.devices(all, memoryUsed: used, memoryFree: free, hours: covered, whole: whole), covered)
+    }
+
+    /// Reads the controller's counters. Nil if there are none for the period.
+    package func costs(
+        hours: Int, until seconds: Int64, besides otherClusters: [String] = []
+    ) async throws(PrometheusError) -> CountedCosts? {
+        try await CountedCosts { (counter: String) async throws(PrometheusError) -> [PrometheusClient.Series] in
+            try await self.instant("increase(\(counter)[\(hours)h])", at: seconds).filter { series in
+                !otherClusters.contains { $0 == DeviceLabels.cluster(series.labels) }
+            }
+        }
     }
 
     /// The interval between two samples; nil if there were none in the last ten minutes.

@@ -6,15 +6,23 @@ import Primitives
 /// The output of `berth usage`.
 struct UsageReport {
     let usage: ClusterUsage
-    /// The end of the period, in seconds since 1970.
-    let endSeconds: Int64
+    let period: UsagePeriod
+    /// Nil if Prometheus has no counters of the controller.
+    var counted: CountedCosts?
+
+    /// Whether dcgm-exporter has reported anything.
+    private var isMeasured: Bool { self.usage.total.hours > 0 }
 
     var warnings: String {
-        var lines: [String] = []
+        var lines: [String] = [self.coverageWarning].compactMap(\.self)
+        if !self.isMeasured { lines.append("Prometheus has no metrics of dcgm-exporter, so utilization is unknown") }
+        if self.period.month != nil, self.counted == nil, self.usage.hours < 0.98 * Double(self.period.hours) {
+            lines.append("Prometheus has samples for \(Self.number(self.usage.hours)) of \(self.period.hours) hours")
+        }
         if !self.usage.otherClusters.isEmpty {
             lines.append("the GPUs of other clusters are left out: \(self.usage.otherClusters.joined(separator: ", "))")
         }
-        if self.usage.foreignNodeCount > 0 {
+        if self.usage.foreignNodeCount > 0, !self.period.isPast {
             lines.append(
                 "nodes that report GPUs are not in this cluster: \(self.usage.foreignNodeCount); if they are another "
                     + "cluster's, leave them out with --selector LABEL=VALUE")
@@ -28,15 +36,30 @@ struct UsageReport {
     }
 
     private func idleSince(_ idler: ClusterUsage.Idler) -> String? {
-        idler.idleHours.map { UTCCalendar.text(secondsSince1970: (self.endSeconds - Int64($0 * 3600)) / 60 * 60) }
+        idler.idleHours.map {
+            UTCCalendar.text(secondsSince1970: (self.period.endSeconds - Int64($0 * 3600)) / 60 * 60)
+        }
+    }
+
+    /// - Parameter hours: The part of the period that has samples.
+    func periodText(hours: Double) -> String {
+        self.period.month.map { "in \($0)" } ?? "in the last \(NumberText.duration(hours * 3600))"
     }
 
     var table: String {
+        let sections: [[String]] = [
+            self.teamLines, self.isMeasured ? self.useLines : [],
+            self.isMeasured && !self.period.isPast ? self.idleLines : [],
+        ]
+        return SafeText.lines(Array(sections.filter { !$0.isEmpty }.joined(separator: [""])))
+    }
+
+    private var useLines: [String] {
         let total = self.usage.total
         let hours = self.usage.hours
         var lines = [
             "GPUs: \(Self.number(total.hours / hours)) in total, \(Self.number(total.usedHours / hours)) in use "
-                + "on average in the last \(NumberText.duration(hours * 3600)) (\(NumberText.percent(total.use)))"
+                + "on average \(self.periodText(hours: hours)) (\(NumberText.percent(total.use)))"
         ]
         for (title, rows) in [
             ("NAMESPACE", self.usage.namespaces), ("GANG OR POD", self.usage.workloads), ("POOL", self.usage.pools),
@@ -46,14 +69,20 @@ struct UsageReport {
                 [title, "GPU-HOURS", "USED", "MEMORY", "$", "$/USED GPU-HOUR"],
                 rows.sorted { ($1.hours, $0.name) < ($0.hours, $1.name) }.map(Self.cells))
         }
-        if total.estimatedHours > 0 {
-            lines += [
-                "",
-                "\(Self.number(total.estimatedHours)) GPU-hours were on nodes that are gone; they are priced by the GPU's model",
-            ]
-        }
+        guard self.usage.goneHours > 0 else { return lines }
+        let gone: String = "\(Self.number(self.usage.goneHours)) GPU-hours were on nodes that are gone. "
+        return lines + [
+            "",
+            gone
+                + (self.counted?.covers(hours: hours) == true
+                    ? "Only the dollars of teams and namespaces include them."
+                    : "To price them, let Prometheus scrape Berth's controller for the whole period."),
+        ]
+    }
+
+    private var idleLines: [String] {
         let share = NumberText.percent(ClusterUsage.idleShare)
-        lines += ["", "Workloads with idle GPUs (in use less than \(share) of the time, or not in the last hour)"]
+        var lines = ["Workloads with idle GPUs (in use less than \(share) of the time, or not in the last hour)"]
         if self.usage.idlers.isEmpty { lines.append(self.usage.lacksPodLabels ? "  unknown" : "  none") }
         lines += self.usage.idlers.map { idler in
             let cost = idler.dollarsPerDay.map { ", $\(NumberText.number($0, 2)) a day" } ?? ""
@@ -63,21 +92,20 @@ struct UsageReport {
             return "  \(idler.row.name): \(count)\(since), in use \(NumberText.percent(idler.row.use)) of the time"
                 + memory + cost
         }
-        return SafeText.lines(lines)
+        return lines + ["A job that hangs in an all-reduce may keep its GPUs busy, and is then not listed."]
     }
 
-    private static func number(_ value: Double) -> String { NumberText.number(value, value < 10 ? 1 : 0) }
+    static func number(_ value: Double) -> String { NumberText.number(value, value < 10 ? 1 : 0) }
 
-    private static func dollars(_ row: ClusterUsage.Row) -> String {
-        guard row.dollars != nil || row.dollarsAtLeast > 0 else { return "-" }
-        let prefix = row.dollars == nil ? "at least " : row.estimatedHours > 0 ? "about " : ""
-        return prefix + NumberText.number(row.dollarsAtLeast, 2)
+    static func dollars(_ exact: Double?, atLeast least: Double) -> String {
+        guard exact != nil || least > 0 else { return "-" }
+        return (exact == nil ? "at least " : "") + NumberText.number(least, 2)
     }
 
     private static func cells(_ row: ClusterUsage.Row) -> [String] {
         [
             row.name, self.number(row.hours), NumberText.percent(row.use),
-            row.memoryUse.map(NumberText.percent) ?? "-", self.dollars(row),
+            row.memoryUse.map(NumberText.percent) ?? "-", self.dollars(row.dollars, atLeast: row.dollarsAtLeast),
             row.dollarsPerUsedHour.map { NumberText.number($0, 2) } ?? "-",
         ]
     }
@@ -85,7 +113,9 @@ struct UsageReport {
     // MARK: JSON
 
     var json: String {
-        ReportValue.object([
+        let members: [ReportValue.Member] = [
+            .init("from", .string(UTCCalendar.text(secondsSince1970: self.period.startSeconds))),
+            .init("to", .string(UTCCalendar.text(secondsSince1970: self.period.endSeconds))),
             .init("hours", .number(self.usage.hours)), .init("total", .object(Self.members(self.usage.total))),
             .init("namespaces", Self.rows(self.usage.namespaces)),
             .init("workloads", Self.rows(self.usage.workloads)), .init("pools", Self.rows(self.usage.pools)),
@@ -100,7 +130,8 @@ struct UsageReport {
                                 .init("dollarsPerDay", idler.dollarsPerDay.map(ReportValue.number) ?? .null),
                             ] + Self.members(idler.row))
                     })),
-        ]).text(lineDepth: 3) + "\n"
+        ]
+        return ReportValue.object(members + self.teamMembers).text(lineDepth: 3) + "\n"
     }
 
     private static func rows(_ rows: [ClusterUsage.Row]) -> ReportValue {
@@ -113,7 +144,8 @@ struct UsageReport {
             .init("memoryUse", row.memoryUse.map(ReportValue.number) ?? .null),
             .init("dollars", row.dollars.map(ReportValue.number) ?? .null),
             .init("dollarsAtLeast", .number(row.dollarsAtLeast)),
-            .init("estimatedGPUHours", .number(row.estimatedHours)),
+            // Nothing is estimated, but programs may read this key.
+            .init("estimatedGPUHours", .number(0)),
             .init("dollarsPerUsedGPUHour", row.dollarsPerUsedHour.map(ReportValue.number) ?? .null),
         ]
     }

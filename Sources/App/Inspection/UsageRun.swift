@@ -12,22 +12,22 @@ import SchedulingModel
 package struct UsageRun {
     /// Takes the settings in `berth.yaml`, and returns those to use.
     let prometheus: (PrometheusSettings?) -> PrometheusSettings?
-    let hours: Int
+    let period: UsagePeriod
     var configurationFile: String?
     var files: [String] = []
     var kubeconfig: String?
     var context: String?
-    var output = OutputFormat.table
+    var output = UsageFormat.table
     /// The labels that the series of dcgm-exporter must have.
     package var selector: [String: String] = [:]
 
     package init(
-        prometheus: @escaping (PrometheusSettings?) -> PrometheusSettings?, hours: Int,
+        prometheus: @escaping (PrometheusSettings?) -> PrometheusSettings?, period: UsagePeriod,
         configurationFile: String? = nil, files: [String] = [], kubeconfig: String? = nil, context: String? = nil,
-        output: OutputFormat = .table
+        output: UsageFormat = .table
     ) {
         self.prometheus = prometheus
-        self.hours = hours
+        self.period = period
         self.configurationFile = configurationFile
         self.files = files
         self.kubeconfig = kubeconfig
@@ -35,11 +35,11 @@ package struct UsageRun {
         self.output = output
     }
 
-    package func respond(atSeconds seconds: Int64) async -> CommandResponse {
+    package func respond() async -> CommandResponse {
         do {
             var findings: [Finding] = []
             let file = try self.configurationFile.map { try InputFile(readingFrom: $0) }
-            guard var settings = PlanRun.settings(file, findings: &findings) else { return PlanRun.refused(findings) }
+            guard let settings = PlanRun.settings(file, findings: &findings) else { return PlanRun.refused(findings) }
             guard let prometheus = self.prometheus(settings.prometheus) else {
                 return .failed(
                     .usage,
@@ -47,37 +47,61 @@ package struct UsageRun {
             }
             var reader = UsageReader(try prometheus.client())
             reader.selector = self.selector
-            let (devices, hours): ([DeviceUsage], Double)
+            let measured: (devices: [DeviceUsage], hours: Double)
             do throws(PrometheusError) {
-                (devices, hours) = try await reader.devices(hours: self.hours, until: seconds)
+                let (devices, hours) = try await reader.devices(hours: self.period.hours, until: self.period.endSeconds)
+                measured = (devices, devices.isEmpty ? Double(self.period.hours) : hours)
             } catch { return .failed(.unavailable, ["error: \(error.message(from: prometheus.url))"]) }
-            guard !devices.isEmpty else {
-                let selected = self.selector.isEmpty ? "" : " with the labels of --selector"
-                return .failed(
-                    .badInput,
-                    [
-                        "error: \(prometheus.url): found no DCGM_FI_DEV_GPU_UTIL\(selected) in the last "
-                            + "\(self.hours) hours, expected the metrics of NVIDIA's dcgm-exporter"
-                    ])
-            }
-            let objects = try await self.objects()
-            if settings.findsPools { settings.pools = FoundPool.all(in: objects, settings).map(\.settings) }
-            let cluster = ClusterImporter(configuration: settings).importCluster(
-                objects.filter { !FoundPool.isSource($0) })
-            let pools = NodePoolBuilder(configuration: settings, topology: cluster.snapshot.topology).pools().pools
-            let prices = NodePrices(pools)
-            let usage = ClusterUsage(
-                devices, in: cluster.snapshot, hours: hours, poolName: NodePrices.poolName,
-                dollarsPerHour: prices.dollarsPerHour, dollarsPerCardHour: prices.dollarsPerCardHour)
-            let report = UsageReport(usage: usage, endSeconds: seconds)
-            return CommandResponse(
-                standardOutput: self.output == .json ? report.json : report.table, standardError: report.warnings,
-                status: .success)
+            let objects: [ManifestObject] = measured.devices.isEmpty ? [] : try await self.objects()
+            var usage: ClusterUsage = self.usage(measured.devices, hours: measured.hours, objects, settings)
+            let counted: CountedCosts?
+            do throws(PrometheusError) {
+                counted = try await reader.costs(
+                    hours: self.period.hours, until: self.period.endSeconds, besides: usage.otherClusters)
+            } catch { return .failed(.unavailable, ["error: \(error.message(from: prometheus.url))"]) }
+            guard !measured.devices.isEmpty || counted != nil else { return self.nothingFound(at: prometheus.url) }
+            if let counted { usage.use(counted) }
+            return self.response(with: UsageReport(usage: usage, period: self.period, counted: counted))
         } catch let error as KubernetesError {
             return .failed(.unavailable, ["error: the cluster cannot be read: \(error)"])
         } catch {
             return .failed(.badInput, ["error: \(error)"])
         }
+    }
+
+    private func usage(
+        _ devices: [DeviceUsage], hours: Double, _ objects: [ManifestObject], _ written: BerthConfiguration
+    ) -> ClusterUsage {
+        var settings: BerthConfiguration = written
+        if settings.findsPools { settings.pools = FoundPool.all(in: objects, settings).map(\.settings) }
+        var snapshot: ClusterSnapshot = ClusterImporter(configuration: settings).importCluster(
+            objects.filter { !FoundPool.isSource($0) }
+        ).snapshot
+        let prices = NodePrices(NodePoolBuilder(configuration: settings, topology: snapshot.topology).pools().pools)
+        if self.period.isPast { snapshot = ClusterSnapshot(nodes: snapshot.nodes, pods: []) }
+        return ClusterUsage(
+            devices, in: snapshot, hours: hours, poolName: NodePrices.poolName, dollarsPerHour: prices.dollarsPerHour)
+    }
+
+    private func response(with report: UsageReport) -> CommandResponse {
+        let text: String =
+            switch self.output {
+            case .table: report.table
+            case .json: report.json
+            case .csv: report.csv
+            }
+        return CommandResponse(standardOutput: text, standardError: report.warnings, status: .success)
+    }
+
+    private func nothingFound(at url: String) -> CommandResponse {
+        let selected: String = self.selector.isEmpty ? "" : " with the labels of --selector"
+        let period: String = self.period.month ?? "the last \(self.period.hours) hours"
+        return .failed(
+            .badInput,
+            [
+                "error: \(url): found no DCGM_FI_DEV_GPU_UTIL\(selected) in \(period), expected the metrics of "
+                    + "NVIDIA's dcgm-exporter or of Berth's controller"
+            ])
     }
 
     private func objects() async throws -> [ManifestObject] {

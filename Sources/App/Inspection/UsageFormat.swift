@@ -1,0 +1,6 @@
+/// The output formats of `berth usage`.
+package enum UsageFormat: String, CaseIterable, Sendable {
+    case table
+    case json
+    case csv
+}
