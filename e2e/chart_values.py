@@ -204,6 +204,11 @@ class Checks:
             ({}, dict.fromkeys(RIGHTS, True), set(RIGHTS))]
         wrong = [case for case in cases if rights(self.render({"configuration": case[0], **case[1]})) != case[2]]
         self.check("rights follow from the configuration, unless a value overrides them", not wrong, wrong)
+        rules = self.render({})["ClusterRole/berth-cleanup"]["rules"]
+        self.check("an uninstall may resume Jobs after the guarantees have gone",
+                   any(rule["resources"] == ["jobs"] and "patch" in rule["verbs"] for rule in rules), rules)
+        shown = ["ClusterRoleBinding/berth-free-gpus" in self.render(one) for one in ({}, {"freeGPUsReaders": []})]
+        self.check("the free GPUs can be hidden", shown == [True, False], shown)
         policy = self.render({"configuration": pools(FLEET) | AWS} | buy)["NetworkPolicy/berth"]
         self.check("so does the way to AWS's credentials", "ipBlock" in json.dumps(policy))
         objects = self.render({"configuration": {"pools": "auto", "ownedDeviceDrivers": ["a"]}, "dryRun": True} | buy)

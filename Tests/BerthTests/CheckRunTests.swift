@@ -225,6 +225,12 @@ struct CheckRunTests {
         Case("no right to read Jobs", "rights MissingRights", "list/watch jobs (batch)") {
             $0.editOfRights = ("[jobs, cronjobs]", "[cronjobs]")
         },
+        Case("guarantees without the right to suspend Jobs", "rights MissingRights", "get/patch jobs (batch)") {
+            $0.configuration = "queue: {guarantees: {ml: 8}}"
+        },
+        Case("no right to record stops", "rights MissingRights", "create/patch/delete configmaps") {
+            $0.editOfRights = ("[berth-stops]", "[other]")
+        },
         Case("a provider without rights", "rights MissingRights", "set the chart's buyNodes") {
             $0.configuration = Self.pool("p4d.24xlarge", Self.nodeClaims)
             $0.editOfRights = ("  - apiGroups: [policy]", Self.nodeClaimRule + "  - apiGroups: [policy]")

@@ -45,7 +45,8 @@ struct OneNamespaceTests {
         try await self.create("v1", "serviceaccounts", "{metadata: {name: her}}")
         try await self.create(
             "\(rbac)/v1", "roles",
-            "{metadata: {name: r}, rules: [{apiGroups: ['', batch], resources: [pods, jobs], verbs: [list]}]}")
+            "{metadata: {name: r}, rules: [{apiGroups: ['', batch], resources: [pods, jobs, configmaps], verbs: [get, list]}]}"
+        )
         try await self.create(
             "\(rbac)/v1", "rolebindings",
             """
@@ -65,6 +66,10 @@ struct OneNamespaceTests {
                   spec: {suspend: true, template: {spec: {restartPolicy: Never, \(SmallPlan.containers(gpus: 1))}}}}
                 """)
         }
+        let stop: String =
+            #"{"time":\#(Self.now - 86_400),"kind":"evicted","subjects":["ml/gone-0"],"reason":"a higher priority","#
+            + #""namespace":"ml","workload":"gone","receiver":"web/urgent"}"#
+        try await self.create("v1", "configmaps", "{metadata: {name: berth-stops}, data: {entries: '[\(stop)]'}}")
         let token = self.transport.withServer { $0.issueToken(namespace: "ml", serviceAccount: "her") }
         var request = PlanRun.Request(explainNamespace: "ml", atSeconds: Self.now)
         edit(&request)
@@ -125,6 +130,18 @@ struct OneNamespaceTests {
 
             """
         #expect(text.hasPrefix("Gang ml/a") && text.contains(expected), "\(text)")
+    }
+
+    @Test("a job without pods is explained by its stops", arguments: ["gone", "job/gone", "ml/gone", "pod/gone-0"])
+    func stopped(name: String) async throws {
+        let response = try await self.respond { $0.explain = name }
+        let expected = """
+              2026-01-02T00:00:00Z  Evicted ml/gone-0
+                cause    a higher priority
+                went to  web/urgent
+
+            """
+        #expect(response.standardOutput.hasSuffix(expected) && response.status == .success, "\(response)")
     }
 
     @Test("a suspended Job is explained", arguments: ["queued", "job/queued", "ml/queued"])

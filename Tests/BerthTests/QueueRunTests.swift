@@ -47,6 +47,9 @@ struct QueueRunTests {
                 1         a/large   a      0         8     2d      n1        by 2026-01-03T01:00:00Z at the latest, after a/runs
                 2         b/small   b      0         1     30m     -         in about 60m, within 7h (estimate), after a/large
 
+                Free GPUs
+                  nvidia.com/gpu  0 of 8 free, 4 reserved
+
                 """), "\(response.standardOutput)")
         #expect(response.status == .success)
     }

@@ -33,7 +33,7 @@ struct ControllerTests {
         for pod in ["g-0", "g-1", "g-2"] { nodes.insert(try #require(try await cluster.pin(of: pod))) }
         #expect(nodes.count == 3)
         let patches = cluster.transport.requests.filter {
-            $0.hasPrefix("PATCH") && !$0.contains("/status") && !$0.contains("dryRun=All")
+            $0.hasPrefix("PATCH") && $0.contains("/pods/") && !$0.contains("/status") && !$0.contains("dryRun=All")
         }
         #expect(patches.count == 3)
         let audited = cluster.lines.withLock { $0.count { $0.contains(#""action":"release""#) } }

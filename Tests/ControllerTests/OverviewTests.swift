@@ -61,8 +61,10 @@ struct OverviewTests {
         ]
         for result in results { recorder.finished(launch, result, atSeconds: 1) }
         for rank in 0..<500 {
-            recorder.evicted(
-                PodKey(namespace: "ml", name: "llm-\(rank)"), .interrupted(self.name), fault: nil, atSeconds: 90)
+            let pod = PodState(
+                key: PodKey(namespace: "ml", name: "llm-\(rank)"), schedulingPhase: .bound(self.name),
+                group: notice.gangs[0])
+            recorder.stopped(PodStop(of: pod, .interrupted(self.name), fault: nil), atSeconds: 90)
         }
         let lines: [String] = recorder.log.entries.map { "\($0.text): \($0.reason)" }
         let expected: [String] = [

@@ -165,6 +165,11 @@ struct PermissionTests {
         try await client.create(
             ["metadata": ["name": "left-over", "labels": ["berth.dev/placeholder": "gone"]], "spec": leftOver],
             in: ResourcePath(apiVersion: "v1", plural: "pods", namespace: "berth-system"))
+        let expired =
+            #"[{"time":1,"kind":"evicted","subjects":["default/p"],"reason":"r","namespace":"default","workload":"p"}]"#
+        try await client.create(
+            ["metadata": ["name": "berth-controller-activity"], "data": ["entries": .string(expired)]],
+            in: ResourcePath(apiVersion: "v1", plural: "configmaps", namespace: "berth-system"))
         let running = Task { try await controller.run() }
         var isDone = false
         for _ in 0..<6000 where !isDone {
@@ -180,6 +185,7 @@ struct PermissionTests {
                 && requests.contains { $0.hasPrefix("PUT") && $0.contains("/leases/") }
                 && requests.contains { $0.hasPrefix("PATCH") && $0.contains("/pods/berth-placeholder-") }
                 && requests.contains { $0.hasPrefix("DELETE") && $0.contains("/pods/left-over") }
+                && requests.contains { $0.hasPrefix("DELETE") && $0.contains("/default/configmaps/berth-stops") }
         }
         running.cancel()
         _ = await running.result

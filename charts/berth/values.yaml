@@ -49,6 +49,8 @@ dashboard: false
 # Who may read the pages. `authorized`: `kubectl port-forward`, and tokens that may list pods. `open`: every pod. `auto`: `authorized`, but
 # `helm upgrade` leaves an open release open.
 pageAccess: auto
+# The groups that see free GPUs in `berth queue`.
+freeGPUsReaders: ["system:authenticated"]
 # Limits the controller's connections.
 networkPolicy: true
 # Outgoing ports that the policy allows: those of the API server, behind its Service.

@@ -7,6 +7,7 @@ resources:
   - priority-class.yaml
   - service-account.yaml
   - rbac.yaml
+  - free-gpus.yaml
   - configuration.yaml
   - deployment.yaml
   - disruption-budget.yaml

@@ -8,13 +8,14 @@ import Inspection
 struct ExplainCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "explain",
-        abstract: "Explains why a pod or gang is pending, or why it is placed on its nodes. Shows a node's health.",
+        abstract: "Explains why a pod or gang is pending, is on its nodes, or has stopped. Shows a node's health.",
         discussion: """
             Asks a running controller about its newest plan, or makes its own plan, as berth plan --explain does. \
             If you may list only the pods of your namespace, it shows what the controller has reported on them.
 
               berth explain trainer -n ml
               berth explain pod trainer-3
+              berth explain job/ablation
               berth explain deployment/chat
               berth explain node/gpu-7
               berth explain ml/trainer --controller http://127.0.0.1:8080

@@ -8,7 +8,7 @@ import Inspection
 struct QueueCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "queue",
-        abstract: "Lists the waiting workloads: their position, their reserved nodes, and when they will start.",
+        abstract: "Lists the waiting workloads, when they will start, and the free GPUs.",
         discussion: """
             Asks a running controller about its newest plan, or makes its own plan, as berth plan does. \
             If you may list only the pods of your namespace, it shows what the controller has reported on them.

@@ -70,6 +70,7 @@ public actor Controller {
     var spending = SpendMeter()
     var suspendedJobs: SuspendedJobs = SuspendedJobs()
     var activity = ActivityRecorder()
+    var meter: TeamMeter = TeamMeter()
     var isStopping = false
     /// The task that watches and leads, until the controller stops or etcd is restored.
     private var serving: Task<Void, Never>?
@@ -181,6 +182,8 @@ public actor Controller {
             group.addTask { await self.followOtherAutoscaler() }
             if !self.options.isDryRun {
                 self.metrics.set(.leader, to: 0)
+                group.addTask { await self.keepCounting() }
+                group.addTask { await self.keepStoring() }
                 group.addTask {
                     await election.run({ await self.take($0) }, finish: { await self.stop() })
                 }
@@ -236,7 +239,9 @@ public actor Controller {
         }
         for task in running { await task.value }
         deadline.cancel()
-        if wasLeader { self.journal.auditStop() }
+        guard wasLeader else { return }
+        await self.storeLastActivity()
+        self.journal.auditStop()
     }
 
     private static func election(
@@ -330,6 +335,7 @@ public actor Controller {
             let warnings = self.reporting.earlyCompletions.take(owners, atSeconds: seconds) { self.loop.pod($0) != nil }
             self.reporting.events += warnings
         }
+        self.noteStops(in: changes)
         self.options.onSuspensions?(changes.suspensions)
         self.options.onChanges?(events)
         self.noteWork(watch, .imports)

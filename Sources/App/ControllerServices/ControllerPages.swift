@@ -89,6 +89,7 @@ struct ControllerPages: Sendable {
     /// - Parameter isConfined: Whether the client may read only the namespace that the request names.
     func queue(_ request: ServedRequest, isConfined: Bool = false) async -> ServedAnswer {
         guard var report = await self.freshReport else { return .text("no plan yet\n", status: 503) }
+        report.fleet = await self.controller.fleet()
         if isConfined {
             report = report.confined
             report.warnings = []
@@ -129,6 +130,7 @@ struct ControllerPages: Sendable {
     private var newestDocument: PageDocument? {
         get async {
             await self.controller.refreshReport()
+            await self.controller.refreshActivity()
             guard let cycle = await self.controller.published?.cycle, var report = await self.controller.report else {
                 return nil
             }
@@ -138,7 +140,7 @@ struct ControllerPages: Sendable {
             let fleet = await self.controller.fleet()
             let key = PageDocuments.Key(
                 cycle: cycle, minute: now / 60, activityRevision: operations.activity.revision,
-                history: operations.past?.span, orders: fleet.orders(besides: []))
+                leader: operations.leader, history: operations.past?.span, orders: fleet.orders(besides: []))
             if let known = self.documents.document(for: key) { return known }
             report.operations = operations
             report.savings = await self.controller.savings()
@@ -162,8 +164,9 @@ struct ControllerPages: Sendable {
     func explain(_ name: String, in namespace: String?, isConfined: Bool = false) async -> ServedAnswer {
         guard var report = await self.freshReport else { return .text("no plan yet\n", status: 503) }
         if isConfined { report = report.confined } else { report.fleet = await self.controller.fleet() }
+        let stops: String? = await self.stops(of: name, in: namespace, isConfined: isConfined)
         func explained(_ text: String) -> ServedAnswer {
-            var answer = ServedAnswer.text(self.note + text)
+            var answer = ServedAnswer.text(self.note + text + (stops.map { "\n" + $0 } ?? ""))
             answer.headers.append((Self.pendingHeader, String(report.plan.pending.count + report.heldByKueueCount)))
             return answer
         }
@@ -180,6 +183,7 @@ struct ControllerPages: Sendable {
         let queued = report.explanation(ofQueued: isConfined ? ownName : name, in: namespace)
         if let queued, subjects.isEmpty { return explained(queued) }
         guard let subject = subjects.first else {
+            if let stops { return .text(stops) }
             let message = report.notFound(name, in: namespace, looksElsewhere: !isConfined)
             return .text(SafeText.lines([message]), status: 404)
         }
@@ -188,6 +192,15 @@ struct ControllerPages: Sendable {
             return .text(SafeText.lines(["\(name) could mean \(names)\(subjects.count > 4 ? ", …" : "")"]), status: 404)
         }
         return explained((queued.map { $0 + "\n" } ?? "") + report.explanation(of: subject))
+    }
+
+    private func stops(of name: String, in namespace: String?, isConfined: Bool) async -> String? {
+        guard let question = StopQuestion(name, in: namespace), !isConfined || question.namespace == namespace else {
+            return nil
+        }
+        await self.controller.refreshActivity()
+        let log: ActivityLog = await self.controller.operations.activity
+        return question.answer(from: log, atSeconds: Int64(Date().timeIntervalSince1970))
     }
 
     private static func text(_ counts: SchedulerExtender.Counts) -> String {
@@ -224,6 +237,7 @@ private final class PageDocuments: Sendable {
         /// Machines cost money also while no plan changes.
         let minute: Int64
         let activityRevision: Int
+        let leader: String?
         let history: Range<Int64>?
         let orders: [MachineOrder]
     }

@@ -47,13 +47,14 @@ package struct LivePlan {
         let findings = source.findings
         guard let written = source.configuration else { return PlanRun.refused(findings) }
         let readsClaims = !source.isDefault && (written.findsPools || !written.pools.isEmpty)
+        let stops: String? = await PublishedRecords(client: client).stops(for: self.run.request)
         var read: ClusterReader.Contents
         do throws(KubernetesError) {
             read = try await ClusterReader(client).contents(readsClaims: readsClaims, progress: self.run.progress)
         } catch {
             guard error.status?.code == 403 else { throw error }
             let request = self.run.request
-            if let reported = await ReportedStatus.respond(to: request, client) { return reported }
+            if let reported = await ReportedStatus.respond(to: request, client) { return reported.adding(stops: stops) }
             guard request.listsQueue || request.explain != nil else { throw error }
             let cause = "cannot list the pods of that namespace; name your own with -n"
             return .failed(.unavailable, ["error: \(cause)", "The whole cluster cannot be read either: \(error)"])
@@ -66,6 +67,7 @@ package struct LivePlan {
         var run = self.run
         let (prices, failure) = await KarpenterPrices.read(for: settings)
         run.livePrices = prices
+        run.stops = stops
         run.autoscaler = try? await OtherAutoscaler.find(with: client)
         if settings.buysNodes, !run.request.listsQueue {
             run.liveFailures = await ReportedFailures.sentences(from: client)

@@ -5,7 +5,7 @@ import KubernetesClient
 
 /// The settings for a plan of a running cluster: the user's file, or else the installed ones, or else the defaults.
 struct LiveSettings {
-    private static let usualNamespace: String = "berth-system"
+    static let usualNamespace: String = "berth-system"
 
     /// Nil if the file is not a configuration.
     private(set) var configuration: BerthConfiguration?

@@ -58,6 +58,8 @@ package struct PlanRun: Sendable {
     var livePrices: KarpenterPrices = KarpenterPrices()
     /// See `ReportedFailures`. Nil for files.
     var liveFailures: [PodKey: String]?
+    /// See `PublishedRecords.stops`. Nil for files.
+    var stops: String?
     /// Nil to look for one among the objects.
     var autoscaler: OtherAutoscaler?
     /// Called with a description at the start of each step.
@@ -282,8 +284,15 @@ package struct PlanRun: Sendable {
             report.noteHiddenPods(from: self.autoscaler, settings) { pods[$0] }
             report.reviewGuarantees(
                 namespaces: Set(objects.map { $0.kind == "Namespace" ? $0.key.name : $0.key.namespace }))
+            if self.request.explain == nil, !self.request.listsQueue, report.mayTakeBackLater {
+                var later: PlanRun = self
+                later.request.atSeconds += max(settings.queue.takeBackSeconds, settings.queue.minRunSeconds)
+                if let then = try? later.oneTick(snapshot, pools, claims, settings, facts) {
+                    report.warnOfTakeBacks(in: then.plan, atSeconds: later.request.atSeconds)
+                }
+            }
             self.progress("writing the plan")
-            var response = self.response(with: report)
+            var response = self.response(with: report).adding(stops: self.stops)
             if response.status != .badInput, doubts.contains(where: \.isLoss) { response.status = .incompleteInput }
             response.standardError = Self.text(of: findings) + response.standardError
             return response

@@ -1,3 +1,4 @@
+import Controller
 import PlanReport
 import Primitives
 import SchedulingModel
@@ -16,8 +17,10 @@ struct ReportedQueue {
     private let status: ReportedStatus
     /// By position, then by name. Workloads without a position are last.
     private let rows: [Row]
+    /// Nil if the controller has published none, or the user may not read them.
+    private let freeGPUs: (free: FreeGPUs, atSeconds: Int64)?
 
-    init(_ status: ReportedStatus) {
+    init(_ status: ReportedStatus, freeGPUs: (free: FreeGPUs, atSeconds: Int64)?) {
         let snapshot = status.report.snapshot
         let hierarchy = GroupHierarchy(snapshot.groups)
         let waiting = snapshot.pods.filter { status.node(of: $0.key) == nil && !$0.isTerminating }
@@ -38,7 +41,7 @@ struct ReportedQueue {
         rows += status.suspendedJobs.filter { $0.requestsDevices && workloads[$0.name] == nil }.map {
             Row(name: "\(status.namespace)/\($0.name)", start: $0.text)
         }
-        self.status = status
+        (self.status, self.freeGPUs) = (status, freeGPUs)
         self.rows = rows.sorted { ($0.turn?.position ?? .max, $0.name) < ($1.turn?.position ?? .max, $1.name) }
     }
 
@@ -53,7 +56,16 @@ struct ReportedQueue {
         }
         let nothing = "No workload waits for GPUs in namespace \(self.status.namespace)"
         let lines = self.rows.isEmpty ? [nothing] : columns.lines(indentation: 0)
-        return SafeText.lines(lines + [""] + self.status.sourceLines)
+        return SafeText.lines(lines + [""] + self.freeLines + [""] + self.status.sourceLines)
+    }
+
+    private var freeLines: [String] {
+        guard let (free, seconds) = self.freeGPUs else {
+            return ["Free GPUs are unknown: the controller has not published them, or you may not read them."]
+        }
+        guard !free.models.isEmpty else { return ["The cluster has no GPUs now."] }
+        let isOutdated: Bool = self.status.atSeconds > seconds + 2 * FreeGPUsObject.renewalSeconds
+        return free.section(countedAt: seconds) + (isOutdated ? ["  The controller has stopped renewing this."] : [])
     }
 
     /// The document of a plan's queue. What conditions do not say is null, and `behind` has who is ahead as text.
@@ -65,6 +77,8 @@ struct ReportedQueue {
         return ReportValue.object([
             .init("apiVersion", .string("berth.dev/v1alpha1")), .init("kind", .string("Queue")),
             .init("warnings", .array([warning])), .init("queue", .array(self.rows.map(self.value(of:)))),
+            .init("freeGPUs", self.freeGPUs?.free.value ?? .null),
+            .init("freeGPUsAt", .optional(self.freeGPUs.map { UTCCalendar.text(secondsSince1970: $0.atSeconds) })),
         ]).text(lineDepth: 2) + "\n"
     }
 

@@ -38,7 +38,7 @@ struct ReportedStatus {
         let namespace = request.queueNamespace ?? request.explainNamespace ?? "default"
         if request.listsQueue {
             guard let status = await Self(in: namespace, atSeconds: request.atSeconds, client) else { return nil }
-            let queue = ReportedQueue(status)
+            let queue = ReportedQueue(status, freeGPUs: await PublishedRecords(client: client).freeGPUs())
             return CommandResponse(standardOutput: request.output == .json ? queue.json : queue.table, status: .success)
         }
         guard let name = request.explain else { return nil }

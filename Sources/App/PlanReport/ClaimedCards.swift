@@ -6,7 +6,7 @@ struct ClaimedCards {
     /// The driver of the first device, used as the pool's name.
     let driver: String
     let count: Int
-    private let product: String?
+    let product: String?
     private let memoryMiB: Int64?
     /// For each device of the node's DRA inventory, the index of its physical accelerator; nil for other devices.
     private let places: [Int?]

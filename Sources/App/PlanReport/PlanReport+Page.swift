@@ -60,14 +60,19 @@ extension PlanReport {
         let nodes = self.snapshot.nodes.filter { !$0.devicePools.isEmpty || ClaimedCards($0) != nil }
         let positions = Dictionary(
             nodes.enumerated().map { ($0.element.name, $0.offset) }, uniquingKeysWith: { first, _ in first })
-        let nodeValues: [ReportValue] = nodes.map {
-            .object(self.pageMembers(of: $0) + (machines[$0.name]?.members ?? []))
+        let uses: [NodeName: [PoolUse]] = self.plan.reservations.isEmpty ? [:] : self.poolUses()
+        let nodeValues: [ReportValue] = nodes.map { node in
+            var members: [ReportValue.Member] = self.pageMembers(of: node) + (machines[node.name]?.members ?? [])
+            let reservedCount: Int = uses[node.name, default: []].reduce(0) { $0 + $1.reservedCount }
+            if reservedCount > 0 { members.append(.init("reservedCount", .integer(reservedCount))) }
+            return .object(members)
         }
         let waiting: [ReportValue] = self.pendingGPUs().map {
             .object([.init("pod", .string($0.pod.key.description)), .init("gpus", .integer($0.gpuCount))])
         }
         return .object([
             .init("nodesWithoutGPUs", .integer(self.snapshot.nodes.count - nodes.count)),
+            .init("levels", .strings(self.snapshot.topology.levels.map(\.name))),
             .init("nodes", .array(nodeValues)),
             .init("pods", .array(self.holders(positions, nodes))),
             .init("waiting", .array(waiting)),

@@ -189,12 +189,13 @@ extension PlanReport {
         let report = self.showingQueued(in: namespace)
         let entries = self.queueEntries(in: namespace)
         let rows = entries.isEmpty ? [] : self.rows(of: entries).lines(indentation: 0)
+        let free: FreeGPUs = self.freeGPUs()
         let nothing = "No workload waits for GPUs" + (namespace.map { " in namespace \($0)" } ?? "")
         return style.text(ofSections: { style in
             [
                 self.warningSection(style), rows.isEmpty && report.queued.isEmpty ? [nothing] : rows,
                 self.shareSection(style, in: namespace), self.blockedSection(of: entries, style),
-                report.queuedSection(style),
+                report.queuedSection(style), free.section(style),
             ]
         })
     }
@@ -230,6 +231,7 @@ extension PlanReport {
             .init("apiVersion", .string("berth.dev/v1alpha1")), .init("kind", .string("Queue")),
             .init("warnings", .array(self.warnings.map(\.value))),
             .init("queue", .array(self.queueEntries(in: namespace).map(self.value(of:)))),
+            .init("freeGPUs", self.freeGPUs().value),
         ]
         return ReportValue.object(
             members + self.shareMembers(in: namespace) + self.showingQueued(in: namespace).queuedMembers

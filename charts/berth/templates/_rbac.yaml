@@ -99,6 +99,11 @@ rules:
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
+  # Each namespace's copy of its stops, for `berth explain`. Server-side apply creates it, so that create can be limited to its name.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [berth-stops]
+    verbs: [create, patch, delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -126,10 +131,10 @@ rules:
     resources: [leases]
     resourceNames: [berth-controller]
     verbs: [get, update]
-  # The memories of faults and of holds. Server-side apply creates the objects, so that create can be limited to their names.
+  # Faults, holds, activity and free GPUs. Server-side apply creates the objects, so that create can be limited to their names.
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [berth-controller-faults, berth-controller-holds]
+    resourceNames: [berth-controller-faults, berth-controller-holds, berth-controller-activity, berth-controller-gpus]
     verbs: [get, create, patch]
   # Placeholders, which show Karpenter or cluster-autoscaler what a gated gang needs.
   - apiGroups: [""]

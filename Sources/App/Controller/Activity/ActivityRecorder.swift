@@ -2,9 +2,12 @@ import ControlLoop
 import PlanReport
 import SchedulingModel
 
-/// Describes the leader's actions for the page. An action is logged when it has succeeded, not when it is decided.
+/// Describes the leader's actions for the page and `berth explain`.
+/// An action is logged when it has succeeded, not when it is decided.
 struct ActivityRecorder {
-    private(set) var log = ActivityLog()
+    var log = ActivityLog()
+    var stored: StoredActivity = StoredActivity()
+    var stops: ExpectedStops = ExpectedStops()
     /// The notices on which the loop acts.
     private(set) var notices: [NodeName: NodeTransition] = [:]
     private var gangsByNotice: [NodeName: [PodGroupKey]] = [:]
@@ -37,16 +40,8 @@ struct ActivityRecorder {
         self.gangsByNotice[node] = nil
     }
 
-    /// - Parameter fault: See `ControlLoop.fault(behind:)`.
-    mutating func evicted(_ pod: PodKey, _ reason: EvictionReason, fault: String?, atSeconds now: Int64) {
-        let kind: ActivityLog.Kind =
-            switch reason {
-            case .consolidated, .replaced, .leavesSpot, .moved: .moved
-            case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .notStarted, .preempted, .overran,
-                .aboveGuarantee, .interrupted, .gangMoves:
-                .evicted
-            }
-        self.log.add(kind, pod.description, because: reason.sentence(fault: fault), atSeconds: now)
+    mutating func stopped(_ stop: PodStop, atSeconds now: Int64) {
+        self.log.add(stop.kind, stop.pod.key.description, because: stop.reason, atSeconds: now, stop: stop.details)
     }
 
     /// Keeps the reason for a new launch, because only the plan that decided it names its pods.

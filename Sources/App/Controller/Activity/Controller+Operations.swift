@@ -11,6 +11,7 @@ extension Controller {
     package var operations: Operations {
         var operations = Operations()
         operations.isLeader = self.loop.isLeader
+        operations.leader = operations.isLeader ? nil : self.activity.stored.leader
         operations.activity = self.activity.log
         guard self.buysNodes else { return operations }
         operations.spentThisMonthMicroUSD = self.loop.spentThisMonthMicroUSD

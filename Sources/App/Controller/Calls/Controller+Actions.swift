@@ -7,7 +7,10 @@ import SchedulingModel
 /// Performs the loop's actions on pods.
 extension Controller {
     func perform(_ actions: [Action]) {
-        for action in actions { self.startCall { await $0.perform(action) } }
+        for action in actions {
+            self.expectStop(by: action)
+            self.startCall { await $0.perform(action) }
+        }
     }
 
     private func perform(_ action: Action) async {
@@ -22,6 +25,7 @@ extension Controller {
         await self.inTurn(action.urgency, about: key) {
             let now: Int64 = self.nowMillis
             guard self.loop.read({ $0.mayStillSend(action, atMillis: now) }) else {
+                self.finishStop(by: action, .unavailable)
                 return self.answer(.finished(action.id, .unavailable))
             }
             let known: PodState? = self.loop.read { $0.pod(key)?.state }
@@ -29,6 +33,7 @@ extension Controller {
             if case .evict(_, let reason) = action.kind {
                 performer.fault = self.loop.fault(behind: reason)
                 if !action.isDryRun { loss = self.loop.jobLoss(of: key) }
+                self.expectStop(by: action, loss: loss)
             }
             let start = ContinuousClock.now
             let result: ActionResult = await performer.perform(action, known: known, loss: loss)
@@ -45,6 +50,7 @@ extension Controller {
             self.journal.log(.warning, "\(title) was rejected", [("pod", "\(pod)"), ("why", why)])
             if case .evict = action.kind, !action.isDryRun { self.journal.auditRefusedEviction(of: action.target) }
         }
+        self.finishStop(by: action, result)
         if case .succeeded = result { self.noteSuccess(action) }
         // The read updated the cache. Import it too, because the result omits some data, such as the devices reserved
         // for the pod.
@@ -64,11 +70,7 @@ extension Controller {
             if assignment.isAboveGuarantee { self.reporting.events.append(ClusterEvent(aboveGuarantee: target)) }
             guard let created = self.loop.pod(action.target.key)?.state.creationSeconds, created > 0 else { return }
             self.metrics.observe(.placementTime, [action.kind.title], Double(max(0, Timestamp.seconds - created)))
-        case .evict(let target, let reason):
-            guard !action.isDryRun else { return }
-            let fault = self.loop.fault(behind: reason)
-            self.activity.evicted(target.key, reason, fault: fault, atSeconds: Timestamp.seconds)
-        case .nominate, .read: break
+        case .evict, .nominate, .read: break
         }
     }
 }

@@ -85,6 +85,7 @@ extension Controller {
             provider: self.options.capacity?.provider, namespace: self.options.leaseNamespace,
             autoscaledPools: self.observer.autoscaledPools, journal: self.journal, writes: self.writes)
         if case .list = action.kind { performer.startingClaims = self.loop.read { $0.startingNodeClaims } }
+        if case .mark(let target, let mark) = action.kind { self.expectStop(of: target, after: mark) }
         self.audit(action)
         let start = ContinuousClock.now
         let (result, problem, reports) = await perform(performer)

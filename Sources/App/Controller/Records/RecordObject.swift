@@ -16,12 +16,14 @@ struct RecordObject: Sendable {
     let name: String
     let label: String?
     var access: Access = .replace
+    /// An owner reference.
+    var owner: JSONTree?
 
     private var collection: ResourcePath {
         ResourcePath(apiVersion: "v1", plural: "configmaps", namespace: self.namespace)
     }
 
-    private var path: ResourcePath {
+    var path: ResourcePath {
         ResourcePath(apiVersion: "v1", plural: "configmaps", namespace: self.namespace, name: self.name)
     }
 
@@ -46,6 +48,7 @@ struct RecordObject: Sendable {
     {
         var metadata: JSONTree = ["name": .string(self.name), "namespace": .string(self.namespace)]
         metadata["labels"] = self.label.map { .object([.init($0, "true")]) }
+        metadata["ownerReferences"] = self.owner.map { .array([$0]) }
         var version = self.access == .replaceAsRead ? known : nil
         if self.access == .replace { version = try await self.read(with: client)?.version }
         metadata["resourceVersion"] = version.map(JSONTree.string)

@@ -1,5 +1,6 @@
 import ClusterImport
 import ClusterReading
+import Controller
 import KubernetesAPI
 import KubernetesClient
 import PlanReport
@@ -83,6 +84,11 @@ struct RightsCheck {
             }
             roles.append((rules, Self.remedy("allocateDevices", "allocate-devices")))
         }
+        if !self.installation.configuration.queue.guarantees.isEmpty {
+            let rule = Rule(verbs: ["get", "patch"], group: "batch", resource: "jobs")
+            let remedy: String = Self.remedy("suspendJobs", "suspend-jobs")
+            roles.append(([rule], "\(remedy); without it, Jobs with few retries do not borrow GPUs"))
+        }
         if self.installation.servesWebhook {
             let rule = Rule(
                 verbs: ["get", "patch"], group: "admissionregistration.k8s.io",
@@ -111,7 +117,8 @@ struct RightsCheck {
             Rule(
                 verbs: ["get", "update"], group: leases, resource: "leases", namespace: namespace,
                 name: Installation.leaseName),
-            memory("holds"),
+            memory("holds"), memory("activity"), memory("gpus"),
+            Rule(verbs: ["create", "patch", "delete"], resource: "configmaps", name: ActivityObject.copyName),
         ] + (self.installation.configuration.health.policy.remembersFaults ? [memory("faults")] : [])
     }
 

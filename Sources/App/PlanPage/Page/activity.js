@@ -23,7 +23,7 @@ function activityAnswer(source) {
   if (counts.length) return element('span', {}, counts);
   if (!source.operations) return null;
   const [last] = source.operations.activity;
-  return last ? `${timeOfDay(last.time, source.time)} ${last.text}` : source.operations.isLeader ? 'nothing yet' : 'only watching';
+  return last ? `${timeOfDay(last.time, source.time)} ${last.text}` : isDryRun() ? 'only watching' : 'nothing yet';
 }
 
 function activityPanel(page) {
@@ -48,19 +48,20 @@ function changingSection(page) {
 }
 
 function actionSection(page) {
-  const { activity, isLeader } = page.source.operations;
+  const { activity, isLeader, leader } = page.source.operations;
   const row = ({ time, kind, text, reason }) =>
     activityRow(
       element('span', {}, timeOfDay(time, page.source.time)),
       element('span', { class: kind === 'refused' ? 'needs' : null }, text),
       sentence(reason),
     );
-  const idle = isDryRun() ? 'A dry run buys, moves and evicts nothing.' : 'This replica is not the leader. The leader’s page lists the actions.';
+  const following = leader ? `The replica ${leader} leads. This one shows what it has recorded.` : 'This replica does not lead, and knows no leader.';
+  const idle = isDryRun() ? 'A dry run buys, moves and evicts nothing.' : following;
   return panelSection(
     'Last actions',
     activity.length ? 'newest first, in UTC' : null,
     isLeader ? null : remark(idle),
-    isLeader && !activity.length ? remark('Berth has bought, moved and evicted nothing since this controller started.') : null,
+    !isDryRun() && !activity.length ? remark('Berth has recorded no purchase, move or eviction in the last week.') : null,
     firstRows(page, 'actions', activity, activityList(row)),
   );
 }

@@ -34,7 +34,8 @@ class Cluster {
     this.pods = cluster.pods.map((pod, index) => this.#pod(pod, index));
     this.waitingGPUs = new Map(cluster.waiting.map(entry => [entry.pod, entry.gpus]));
     this.podsByName = new Map(this.pods.map(pod => [pod.name, pod]));
-    for (const node of this.nodes) node.freeCount = node.cells.filter(cell => !cell.holders.length).length;
+    for (const node of this.nodes) node.freeCount = node.cells.filter(cell => !cell.holders.length).length - node.reservedCount;
+    this.levels = cluster.levels ?? [];
     this.#addRacks();
     const names = distinctParts(this.nodes.map(node => node.name));
     this.nodes.forEach((node, index) => {
@@ -56,6 +57,7 @@ class Cluster {
     });
     const [pool] = node.pools;
     return {
+      reservedCount: 0,
       ...node,
       index,
       cells,
@@ -105,7 +107,7 @@ class Cluster {
         parent = `${node.model} ${Math.floor(seen / 8)}`;
       }
       const key = JSON.stringify([kind, zone, kind === 'nvlink' ? null : parent, name]);
-      if (!racks.has(key)) racks.set(key, { kind, name, zone, parent, nodes: [] });
+      if (!racks.has(key)) racks.set(key, { kind, name, zone, parent, nodes: [], noun: this.#domainNoun(node) });
       node.rack = racks.get(key);
       node.rack.nodes.push(node);
     }
@@ -127,6 +129,14 @@ class Cluster {
         rack.shortName = names[index];
       });
     }
+  }
+
+  /** What the node's narrowest topology domain is called. The numbered levels of a network are switches. */
+  #domainNoun(node) {
+    const level = this.levels[node.path.findLastIndex(value => value != null)] ?? 'leaf';
+    if (/^((layer|tier)-\d+|leaf|spine|core)$/.test(level)) return 'Switch';
+    const words = lastPart(level).replaceAll('-', ' ');
+    return words.charAt(0).toUpperCase() + words.slice(1);
   }
 
   /** Whether the map has a pod of this namespace. */

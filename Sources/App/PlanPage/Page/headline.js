@@ -6,8 +6,9 @@ function drawHeadline(page, headline, strip) {
   const { gpusAllocatable: total, gpusAllocatedBefore: inUse, gpusAllocatedAfter: after } = summary;
   const starting = Math.max(0, after - inUse);
   const closed = summary.closedGPUs;
-  const free = total - after - closed;
-  const useless = summary.unusableGPUs;
+  const reserved = sumOf(page.cluster.nodes, node => (node.closed ? 0 : node.reservedCount));
+  const free = Math.max(0, total - after - closed - reserved);
+  const useless = Math.min(free, summary.unusableGPUs);
   const wanted = Math.round(summary.requestedGPUs - summary.servedGPUs);
   const bought = purchases.reduce(
     (sum, purchase) => sum + purchase.gpusEach * purchase.nodes,
@@ -27,6 +28,7 @@ function drawHeadline(page, headline, strip) {
       ...usedSegments(page, inUse),
       [starting, 'background:var(--plan)', `${number(starting)} ${isDryRun() ? 'would start' : 'start with this plan'}`, 'color:var(--plan);font-weight:600'],
       [closed, struck, `${number(closed)} free on unavailable nodes`],
+      [reserved, 'border:1px solid var(--plan)', `${number(reserved)} reserved`],
       [free - useless, outline, `${number(free - useless)} free`],
       [useless, hatched, `${number(useless)} free that no waiting pod can use`],
       [bought, 'border:1.5px dashed var(--plan)', `${number(bought)} to buy${price}`, 'color:var(--plan)'],

@@ -206,7 +206,7 @@ class MapView {
       : rack.kind === 'nvlink'
         ? `NVLink ${rack.shortName}`
         : rack.kind === 'switch'
-          ? `Switch ${rack.shortName}`
+          ? `${rack.noun} ${rack.shortName}`
           : '';
     pen.text(
       isWanted ? `${marks.domain.text}, ${text}` : text,

@@ -219,7 +219,7 @@ class NodePainter {
 function cellText(node, cell) {
   const { holders } = cell;
   const lines = [];
-  if (!holders.length) lines.push(element('b', {}, 'Free'));
+  if (!holders.length) lines.push(element('b', {}, node.reservedCount && !node.freeCount ? 'Reserved' : 'Free'));
   if (holders.length > 1) lines.push(element('b', {}, `Shared by ${holders.length} pods`));
   for (const pod of holders.slice(0, 6)) {
     lines.push(element(holders.length > 1 ? 'div' : 'b', {}, pod.name));

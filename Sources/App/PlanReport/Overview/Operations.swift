@@ -2,6 +2,8 @@
 package struct Operations: Sendable {
     /// Only the leader acts, and counts what bought machines cost.
     package var isLeader = false
+    /// The pod that leads, if this one does not and knows it.
+    package var leader: String?
     package var activity = ActivityLog()
     /// Nil without a history.
     package var past: PastUse?
@@ -18,6 +20,7 @@ package struct Operations: Sendable {
         }
         return .object([
             .init("isLeader", .bool(self.isLeader)), .init("activity", self.activity.value),
+            .init("leader", .optional(self.leader)),
             .init("past", self.past?.value ?? .null), .init("monthUSD", dollars(self.spentThisMonthMicroUSD)),
             .init("maxUSDPerMonth", dollars(self.maxPerMonthMicroUSD)),
             .init("maxUSDPerHour", dollars(self.maxPerHourMicroUSD)),

@@ -59,21 +59,14 @@ extension PlanReport {
 
     /// The owners that have a guarantee, or that hold, held or wait for GPUs, by name.
     private func teamLines(_ machines: [NodeName: NodeMachine]) -> [ReportValue] {
-        var claimants: [NodeName: [Int: Int]] = [:]
-        for pod in self.snapshot.pods where !pod.claimedDevices.isEmpty {
-            guard let name = pod.node, let node = self.node(name) else { continue }
-            for card in GPUShare.claimedCards(of: pod, on: node) {
-                claimants[name, default: [:]][card, default: 0] += 1
-            }
-        }
         var teams: [String: TeamLine] = [:]
-        for pod in self.snapshot.pods where pod.standIn == nil && (pod.deviceCount > 0 || !pod.claimedDevices.isEmpty) {
-            guard let name = pod.node, let node = self.node(name) else { continue }
-            let share = GPUShare(of: pod, on: node, claimants: claimants[name] ?? [:])
-            guard share.gpus > 0 else { continue }
-            let owner = self.queuePolicy.owner(of: pod)
-            teams[owner, default: TeamLine()].gpus += share.gpus
-            teams[owner, default: TeamLine()].usdPerHour += share.fraction * (machines[name]?.dollarsPerHour ?? 0)
+        // The order of a sum must not depend on that of a hash table.
+        let rates = self.costRates(machines).sorted {
+            ($0.key.namespace, $0.key.capacityType) < ($1.key.namespace, $1.key.capacityType)
+        }
+        for (payer, rate) in rates where !payer.namespace.isEmpty {
+            teams[payer.team, default: TeamLine()].gpus += rate.gpus
+            teams[payer.team, default: TeamLine()].usdPerHour += rate.usdPerHour
         }
         for (pod, gpuCount) in self.pendingGPUs() {
             let owner = self.queuePolicy.owner(of: pod)
