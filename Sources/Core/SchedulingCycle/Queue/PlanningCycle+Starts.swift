@@ -153,10 +153,16 @@ extension PlanningCycle {
     /// The capacity of a spare or a lost member is free when its gang has ended. Higher priorities may take it before.
     private func standIns(aheadOf waiting: [Waiting]) -> [StatedSchedule.Held] {
         let (pods, now) = (self.snapshot.pods, self.rules.now)
+        var afterAll: Delay?
         return self.holds.all.filter { [.spare, .lostMember].contains($0.standIn?.cause) }.flatMap {
             hold -> [StatedSchedule.Held] in
-            let ends = self.runningMembers(beside: hold).compactMap { pod in
+            let members: [Int] = self.runningMembers(beside: hold).filter { !pods[$0].isTerminating }
+            var ends: [(pod: Int?, delay: Delay)] = members.compactMap { pod in
                 pods[pod].runTime.delayUntilEnd(atSeconds: now).map { (pod: pod, delay: $0) }
+            }
+            if members.isEmpty, hold.standIn?.cause == .lostMember {
+                let delay: Delay = afterAll ?? self.endOfRestartingGang
+                (afterAll, ends) = (delay, [(pod: nil, delay: delay)])
             }
             guard let last = ends.max(by: { $0.delay.likely < $1.delay.likely }) else { return [] }
             let position = waiting.partitionPoint { $0.unit.priority > hold.unit.priority } - 1
@@ -165,6 +171,16 @@ extension PlanningCycle {
                     delay: last.delay, pod: last.pod, thousandths: pods[pod].deviceThousandths)
                 return StatedSchedule.Held(position: position, node: node, release: end)
             }
+        }
+    }
+
+    /// A gang that restarts as a whole has no pod that could state its run time. It is taken to outlast the running
+    /// pods, so that its nodes do not promise other work an early start meanwhile.
+    private var endOfRestartingGang: Delay {
+        let now: Int64 = self.rules.now
+        return self.snapshot.pods.reduce(Delay(stated: Double(self.rules.leastAssumedSeconds))) { latest, pod in
+            guard pod.node != nil, pod.usesDevices, !pod.isLeaving else { return latest }
+            return latest.notBefore(pod.runTime.delayUntilEnd(atSeconds: now) ?? Delay())
         }
     }
 
