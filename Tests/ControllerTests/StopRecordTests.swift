@@ -78,6 +78,8 @@ struct StopRecordTests {
         #expect(reason("", on: nil) == "Berth did not stop the pod: node n1 went down or was deleted")
         let drained: String = "{type: DisruptionTarget, status: 'True', reason: EvictionByEvictionAPI}"
         #expect(reason(drained, on: node)?.contains("kubectl drain") == true)
+        let preempted: String = "{type: DisruptionTarget, status: 'True', reason: PreemptionByScheduler}"
+        #expect(reason(preempted, on: node)?.contains("kube-scheduler") == true)
     }
 
     private static func add(_ workload: String, in namespace: String, to log: inout ActivityLog, at seconds: Int64) {

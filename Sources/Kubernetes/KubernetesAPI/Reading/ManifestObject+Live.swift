@@ -142,7 +142,13 @@ extension KeptMembers {
                     "Ready",
                 ],
                 .whole("type", "status", "reason", "lastTransitionTime"), whole: [ManifestObject.gangHealthyCondition],
-                wholeBy: ("reason", ["SchedulerError", "Unschedulable", "EvictionByEvictionAPI"])),
+                wholeBy: (
+                    "reason",
+                    [
+                        "SchedulerError", "Unschedulable", "EvictionByEvictionAPI", "PreemptionByScheduler",
+                        "DeletionByTaintManager", "TerminationByKubelet",
+                    ]
+                )),
             "resourceClaimStatuses": .everything, "extendedResourceClaimStatus": .everything, "startTime": .everything,
         ]),
     ])
