@@ -208,7 +208,7 @@ struct ScriptedCluster: LoopWorld {
         configuration.planner.queue.minRunSeconds = Int64(try line.integer("min-run") ?? 0)
         for team in ["a", "b", "c"] {
             configuration.planner.queue.guarantees[team] = try line.integer(team)
-            for model in ["H100", "L4"] {
+            for model in ["H100", "H100-80GB", "L4"] {
                 guard let count = try line.integer("\(team)-\(model)") else { continue }
                 configuration.planner.queue.guarantee(count, of: model, to: team)
             }

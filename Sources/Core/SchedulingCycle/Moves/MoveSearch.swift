@@ -155,8 +155,9 @@ package struct MoveSearch {
         let size: Int = waiting.reduce(0) { $0 + snapshot.pods[$1].cardThousandths }
         var allowed: Set<String?> = [nil]
         for model in models.all {
-            let shares: OwnerShares = OwnerShares(policy, of: others.filter { models[$0.node] == model }, model: model)
-            let isUnclaimed: Bool = policy.guarantees(of: model).values.allSatisfy { $0 == 0 }
+            let shares: OwnerShares = OwnerShares(
+                models.policy, of: others.filter { models[$0.node] == model }, model: model)
+            let isUnclaimed: Bool = models.policy.guarantees(of: model).values.allSatisfy { $0 == 0 }
             if isUnclaimed || shares.guarantees(size, to: owner) { allowed.insert(model) }
         }
         var nodes: NodeBitset = self.state.everyNode

@@ -128,7 +128,8 @@ extension ExcessLedger {
             ).keys.map { holders[$0] }
         }
         let shares: [OwnerShares] = models.all.map { model in
-            var shares: OwnerShares = OwnerShares(policy, of: holders.filter { models[$0.node] == model }, model: model)
+            var shares: OwnerShares = OwnerShares(
+                models.policy, of: holders.filter { models[$0.node] == model }, model: model)
             for pod in firm where models[pod.node] == model { shares.countAsFirm(pod) }
             return shares
         }

@@ -27,7 +27,7 @@ extension PlanningCycle {
             }
             return GuaranteeScope(
                 model: model, nodes: NodeBitset(capacity: byNode.count) { byNode[$0] ?? model == model },
-                before: OwnerShares(policy, of: pods, model: model))
+                before: OwnerShares(models.policy, of: pods, model: model))
         }
         (self.guarantees.scopes, self.guarantees.models, self.guarantees.modelByNode) = (scopes, models, byNode)
         return scopes

@@ -1,14 +1,18 @@
 /// The GPU model for which each node counts, if guarantees name models.
 ///
 /// A name matches a product that has all of its words, so `A100-80GB` matches `NVIDIA-A100-SXM4-80GB`, and `L4` does not
-/// match `NVIDIA-L40S`. The name with the most words wins, and then the first in the alphabet.
+/// match `NVIDIA-L40S`. The name with the most words wins, and then the first in the alphabet. A name that thus loses all its
+/// nodes adds its guarantees to a name that has won some, the first in the alphabet.
 package struct GPUModels: Sendable {
     /// The models that guarantees name or nodes have, sorted. Only nil if all models count alike.
     package private(set) var all: [String?] = [nil]
+    /// The policy with the guarantees that hold for each of `all`.
+    package private(set) var policy: QueuePolicy
     private var byNode: [NodeName: String] = [:]
 
     /// - Complexity: O(1) if all models count alike, and otherwise O(nodes).
     package init(_ policy: QueuePolicy, nodes: some Sequence<NodeState>) {
+        self.policy = policy
         guard !policy.guaranteesByModel.isEmpty else { return }
         var byProduct: [String: String] = [:]
         for node in nodes {
@@ -16,7 +20,11 @@ package struct GPUModels: Sendable {
             let model: String = byProduct[product] ?? Self.model(ofProduct: product, policy)
             (byProduct[product], self.byNode[node.name]) = (model, model)
         }
-        self.all = Set(byProduct.values).union(policy.guaranteesByModel.keys).sorted()
+        for name in policy.guaranteesByModel.keys where !byProduct.values.contains(name) {
+            let winner: String? = byProduct.filter { Self.matches(name, product: $0.key) }.values.min()
+            if let winner { self.policy.moveGuarantees(of: name, to: winner) }
+        }
+        self.all = Set(byProduct.values).union(self.policy.guaranteesByModel.keys).sorted()
     }
 
     /// Nil if the node has no GPUs, or if all models count alike.
@@ -31,12 +39,15 @@ package struct GPUModels: Sendable {
     package static func name(ofProduct product: String) -> String { self.words(of: product).joined(separator: "-") }
 
     private static func model(ofProduct product: String, _ policy: QueuePolicy) -> String {
-        let present: Set<String> = Set(self.words(of: product).map { $0.uppercased() })
         let matches: [(negatedCount: Int, name: String)] = policy.guaranteesByModel.keys.compactMap { name in
-            let words: [String] = self.words(of: name).map { $0.uppercased() }
-            return !words.isEmpty && present.isSuperset(of: words) ? (-words.count, name) : nil
+            self.matches(name, product: product) ? (-self.words(of: name).count, name) : nil
         }
         return matches.min(by: <)?.name ?? self.name(ofProduct: product)
+    }
+
+    private static func matches(_ name: String, product: String) -> Bool {
+        let words: [String] = self.words(of: name).map { $0.uppercased() }
+        return !words.isEmpty && Set(self.words(of: product).map { $0.uppercased() }).isSuperset(of: words)
     }
 
     private static func words(of name: String) -> [Substring] {

@@ -54,6 +54,11 @@ package struct QueuePolicy: Hashable, Sendable {
         self.guarantees[owner, default: 0] += count
     }
 
+    mutating func moveGuarantees(of model: String, to other: String) {
+        let moved: [String: Int] = self.guaranteesByModel.removeValue(forKey: model) ?? [:]
+        self.guaranteesByModel[other, default: [:]].merge(moved, uniquingKeysWith: +)
+    }
+
     /// The guarantees for one of `GPUModels.all`.
     package func guarantees(of model: String?) -> [String: Int] {
         model.map { self.guaranteesByModel[$0] ?? [:] } ?? self.guarantees
