@@ -82,6 +82,21 @@ struct StopRecordTests {
         #expect(reason(preempted, on: node)?.contains("kube-scheduler") == true)
     }
 
+    @Test("the pods of a deleted node are recorded")
+    func deletedNode() async throws {
+        try await self.prepare()
+        let controller: Controller = self.cluster.controller()
+        try await self.cluster.withController(controller) {
+            try await eventually("the pod runs") {
+                await controller.loop.pod(PodKey(namespace: "default", name: "victim"))?.state.node != nil
+            }
+            try await self.cluster.client.delete(ResourcePath(apiVersion: "v1", plural: "nodes", name: "n1"))
+            try await eventually("its stop is stored") {
+                await self.answer(about: "victim")?.contains("node n1 went down or was deleted") == true
+            }
+        }
+    }
+
     private static func add(_ workload: String, in namespace: String, to log: inout ActivityLog, at seconds: Int64) {
         log.add(
             .evicted, "\(namespace)/\(workload)-0", because: String(repeating: "why ", count: 100), atSeconds: seconds,

@@ -335,7 +335,7 @@ public actor Controller {
             let warnings = self.reporting.earlyCompletions.take(owners, atSeconds: seconds) { self.loop.pod($0) != nil }
             self.reporting.events += warnings
         }
-        self.noteStops(in: changes)
+        self.noteStops(in: changes, events)
         self.options.onSuspensions?(changes.suspensions)
         self.options.onChanges?(events)
         self.noteWork(watch, .imports)

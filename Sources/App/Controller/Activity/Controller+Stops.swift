@@ -51,7 +51,7 @@ extension Controller {
     }
 
     /// Call it before the loop gets these changes.
-    func noteStops(in changes: ClusterCache.Changes) {
+    func noteStops(in changes: ClusterCache.Changes, _ events: [Event]) {
         guard self.loop.read({ $0.isLeader }) else { return }
         for (objects, isGone) in [(changes.objects, false), (changes.removed, true)] {
             for object in objects where object.kind == "Pod" {
@@ -61,15 +61,33 @@ extension Controller {
                 if let stop = self.stop(shownBy: object) { self.record(stop, uid: object.uid) }
             }
         }
+        self.noteStopsOnRemovedNodes(events)
+    }
+
+    /// The import drops the pods of a deleted node at once, a minute before Kubernetes marks them as failed.
+    private func noteStopsOnRemovedNodes(_ events: [Event]) {
+        let nodes: Set<NodeName> = Set(events.compactMap { if case .nodeRemoved(let name) = $0 { name } else { nil } })
+        guard !nodes.isEmpty else { return }
+        for case .podRemoved(let key, let uid) in events {
+            guard let pod = self.runningPod(key, uid: uid), pod.node.map(nodes.contains) == true,
+                let stop = self.activity.stops.awaited.removeValue(forKey: uid)?.stop
+                    ?? PodStop(of: pod, shownBy: nil, on: nil)
+            else { continue }
+            self.record(stop, uid: uid)
+        }
+    }
+
+    /// Nil for a pod without devices, whose stop is recorded only if Berth asks for it.
+    private func runningPod(_ key: PodKey, uid: String) -> PodState? {
+        guard let pod = self.loop.read({ $0.pod(key) }), pod.uid == uid else { return nil }
+        return pod.state.usesDevices && !pod.state.isTerminating ? pod.state : nil
     }
 
     private func stop(shownBy object: ManifestObject) -> PodStop? {
         if let awaited = self.activity.stops.awaited.removeValue(forKey: object.uid) { return awaited.stop }
         let key: PodKey = PodKey(namespace: object.key.namespace, name: object.key.name)
-        guard let pod = self.loop.read({ $0.pod(key) }), pod.uid == object.uid, let node = pod.state.node,
-            pod.state.usesDevices, !pod.state.isTerminating
-        else { return nil }
-        return PodStop(of: pod.state, shownBy: object.value, on: self.loop.read { $0.node(node) })
+        guard let pod = self.runningPod(key, uid: object.uid), let node = pod.node else { return nil }
+        return PodStop(of: pod, shownBy: object.value, on: self.loop.read { $0.node(node) })
     }
 
     private func stop(of target: PodTarget, _ reason: EvictionReason, fault: String?) -> PodStop? {

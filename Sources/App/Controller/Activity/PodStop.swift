@@ -37,9 +37,9 @@ struct PodStop {
     /// A stop that Berth has not asked for. Nil if the pod has ended by itself, or its owner has deleted it.
     ///
     /// - Parameter node: Nil if it is gone.
-    init?(of pod: PodState, shownBy object: JSONValue, on node: NodeState?) {
+    init?(of pod: PodState, shownBy object: JSONValue?, on node: NodeState?) {
         guard let name = pod.node else { return nil }
-        let disruption: JSONValue? = object["status"]?["conditions"]?.elements.first {
+        let disruption: JSONValue? = object?["status"]?["conditions"]?.elements.first {
             $0["type"]?.string == "DisruptionTarget" && $0["status"]?.string == "True"
         }
         let what: String
