@@ -42,7 +42,8 @@ extension ControlLoop {
         case .list(let pool):
             let used = view.replacesLostMachines(pool) ? self.machinesInUse(among: result) : []
             self.launches.listed(pool, result, askedAt: since, used: used, view, &self.outbox)
-        case .taint(let node, _, _): self.taintWrites.finish(on: node, result, &self.outbox, now)
+        case .taint(let node, let taint, let isPresent):
+            self.taintWrites.finish(taint, on: node, isPresent: isPresent, result, &self.outbox, now)
         case .mark(let target, let mark): self.checkpointMarks.finish(target, mark, result, &self.outbox, now)
         }
     }

@@ -2,11 +2,23 @@ import SchedulingModel
 
 /// The writes of Berth's taints: one at a time for each node.
 struct TaintWrites: Sendable {
+    /// A write that has succeeded. It is repeated less and less often until the watch shows it.
+    private struct Written {
+        let taint: Taint
+        let isPresent: Bool
+        var count: Int = 1
+        var repeatTime: Instant = .min
+    }
+
     private var calls: [NodeName: RetryState] = [:]
+    /// The last such write for each node and key.
+    private var written: [NodeName: [String: Written]] = [:]
     /// The nodes that are to gain or lose `Taint.kept`, until the watch shows that.
     var isHiddenByNode: [NodeName: Bool] = [:]
 
-    var deadlines: [Instant] { self.calls.values.compactMap(\.deadline) }
+    var deadlines: [Instant] {
+        self.calls.values.compactMap(\.deadline) + self.written.values.flatMap(\.values).map(\.repeatTime)
+    }
 
     func isWriting(on node: NodeName) -> Bool { self.calls[node]?.busy != nil }
 
@@ -76,16 +88,32 @@ struct TaintWrites: Sendable {
         _ taint: Taint, on node: NodeName, isPresent: Bool, _ outbox: inout Outbox, _ now: Instant
     ) {
         guard self.calls[node]?.isFree(now) ?? true else { return }
+        let last: Written? = self.lastWrite(of: taint, on: node, isPresent: isPresent)
+        if let last, now < last.repeatTime { return }
+        if last == nil { self.written[node]?[taint.key] = nil }
         self.calls[node, default: RetryState()].begin(outbox.ask(.taint(node, taint, isPresent: isPresent), now))
     }
 
-    mutating func finish(on node: NodeName, _ result: PoolResult, _ outbox: inout Outbox, _ now: Instant) {
+    private func lastWrite(of taint: Taint, on node: NodeName, isPresent: Bool) -> Written? {
+        self.written[node]?[taint.key].flatMap { $0.taint == taint && $0.isPresent == isPresent ? $0 : nil }
+    }
+
+    mutating func finish(
+        _ taint: Taint, on node: NodeName, isPresent: Bool, _ result: PoolResult, _ outbox: inout Outbox, _ now: Instant
+    ) {
         guard var call = self.calls[node] else { return }
-        if case .succeeded = result { call = RetryState() }
+        if case .succeeded = result {
+            call = RetryState()
+            var write: Written = Written(taint: taint, isPresent: isPresent)
+            if let last = self.lastWrite(of: taint, on: node, isPresent: isPresent) {
+                (write.count, write.repeatTime) = (last.count + 1, now + outbox.waitMillis(after: last.count))
+            }
+            self.written[node, default: [:]][taint.key] = write
+        }
         // Wait even after a success, so that the watch can show the change before the write is repeated.
         call.fail(retryAtMillis: now + outbox.waitMillis(after: call.failures))
         self.calls[node] = call
     }
 
-    mutating func nodeRemoved(_ node: NodeName) { self.calls[node] = nil }
+    mutating func nodeRemoved(_ node: NodeName) { (self.calls[node], self.written[node]) = (nil, nil) }
 }
