@@ -74,9 +74,10 @@ struct AnalysisPaceTests {
 
     @Test("ends with an interruption notice, and does not return for 15 s")
     func interruption() {
-        var world: CapacityWorld = CapacityWorld.bought(1, pods: [])
+        var world: CapacityWorld = CapacityWorld.bought(1, pods: [ConsolidationTests.pod("a", on: "m1")])
         world.loop.noteAnalysis(took: .seconds(1), untilMillis: world.now)
-        let notice: InterruptionNotice = InterruptionNotice(machine: MachineID("m1"), atMillis: world.now + 120_000)
+        let end: Int64 = world.loop.configuration.epochMillis + 120_000
+        let notice: InterruptionNotice = InterruptionNotice(machine: MachineID("m1"), atMillis: end)
         _ = world.loop.step([.noticed(notice)], atMillis: world.now)
         world.loop.requestAnalysis()
         world.loop.noteAnalysis(took: .seconds(1), untilMillis: world.now + 14_999)

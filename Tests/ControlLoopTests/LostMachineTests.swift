@@ -103,6 +103,8 @@ struct LostMachineTests {
         world.pass(10_000)
         world.answerList([Self.listed("new")])
         #expect(world.briefs.contains("record t-1 1 in a launched [new expected]"))
+        world.pass(1000)
+        #expect(world.briefs.allSatisfy { !$0.contains("t-m1") }, "a crash before the write would lose the machine")
         world.write()
         #expect(world.briefs == ["forget t-m1"])
         world.join("new")
@@ -264,6 +266,31 @@ struct LostMachineTests {
         first.write()
         let restarted = world(try #require(first.written["old-1"]), besides: Self.listed("new"))
         #expect(restarted.briefs.contains { $0.hasSuffix("launched [new expected]") })
+    }
+
+    @Test("a claim that an earlier leader has left without machines may still get a replacement")
+    func claimWithoutMachines() {
+        var claim = LaunchClaim(
+            token: "old-1", pool: "gpus", offering: CapacityWorld.spot, count: 1, sinceMillis: 999_990_000,
+            phase: .launched, version: 5)
+        claim.unrelatedMachines = []
+        var world = CapacityWorld(pods: [], pool: Self.groupPool, claims: [claim])
+        #expect(!world.briefs.contains("forget old-1"))
+        world.write()
+        world.pass(10_000)
+        world.answerList([Self.listed("new")])
+        #expect(world.briefs.contains { $0.hasSuffix("launched [new expected]") })
+    }
+
+    @Test("a machine that was considered gone and registers again returns to its claim")
+    func returningMachine() {
+        let claim = LaunchClaim(
+            token: "old-1", pool: "gpus", offering: CapacityWorld.spot, count: 2, sinceMillis: 999_990_000,
+            phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
+        let world = CapacityWorld(
+            nodes: [CapacityWorld.node("m1"), CapacityWorld.node("m2")], pods: [], claims: [claim],
+            machines: ["m1", "m2"].map { Self.listed($0, token: "old-1") })
+        #expect(world.briefs == ["record old-1 2 in a launched [m1 joined, m2 joined]"])
     }
 
     @Test("a machine whose launch the provider has forgotten still counts")

@@ -1,4 +1,5 @@
 import ControlLoop
+import LoopTranscripts
 import SchedulingModel
 import TestSupport
 import Testing
@@ -27,6 +28,33 @@ struct PlannedDeviceTests {
         _ = loop.drive(.nodeChanged(.claimable("n1", .gpus(0))), atMillis: 2)
         #expect(loop.published?.snapshot.pods.first?.claimedDevices == [])
         #expect(loop.published?.isAccepted == true)
+    }
+
+    @Test("are assumed again if kube-scheduler allocates them, and an assumed one has gone")
+    func assumedDeviceGone() {
+        var loop = ControlLoop(configuration: .releasingAtOnce)
+        let pod = ObservedPod(
+            state: .claiming("p", 2, isAllocatedByPlanner: false), uid: "p", version: 1, mechanism: .gate)
+        let cluster = ObservedCluster(nodes: [.claimable("n1", .gpus(2))], pods: [pod])
+        #expect(loop.drive([.leadershipGained, .observed(cluster)], atMillis: 0).count == 1)
+        _ = loop.drive(.nodeChanged(.claimable("n1", .gpus(1))), atMillis: 1)
+        #expect(loop.published?.snapshot.pods.first?.claimedDevices == [])
+    }
+
+    @Test("must still be free at the release, because a nomination does not reserve them", arguments: [false, true])
+    func takenDuringNomination(isTaken: Bool) throws {
+        var loop = ControlLoop(configuration: .controller)
+        var pod = ObservedPod(
+            state: .claiming("p", 2, isAllocatedByPlanner: false), uid: "p", version: 1, mechanism: .gate)
+        let cluster = ObservedCluster(nodes: [.claimable("n1", .gpus(2))], pods: [pod])
+        let nomination = try #require(loop.drive([.leadershipGained, .observed(cluster)], atMillis: 0).first)
+        (pod.state.nominatedNode, pod.version) = (NodeName("n1"), 2)
+        let rival = ObservedPod(
+            state: .claiming("rival", 1, on: "n1", holding: [0]), uid: "rival", version: 1, mechanism: .scheduler)
+        let events: [Event] =
+            (isTaken ? [.podChanged(rival)] : []) + [.finished(nomination.id, .succeeded), .podChanged(pod)]
+        let actions = loop.drive(events, atMillis: 10) + loop.drive(.tick, atMillis: 200)
+        #expect(actions.contains { if case .release = $0.kind { true } else { false } } == !isTaken)
     }
 
     @Test("are allocated one pod after the other if the pods need different ones", arguments: [false, true])

@@ -104,8 +104,8 @@ struct RealNodeTests {
     }
 
     /// A world whose one bought node is in use, and runs a pod that no known DaemonSet describes.
-    private static func withUnknownAgent(port: Int? = nil) -> CapacityWorld {
-        var world = Self.launched(Self.pod())
+    private static func withUnknownAgent(port: Int? = nil, pool: NodePool = CapacityWorld.pool()) -> CapacityWorld {
+        var world = Self.launched(Self.pod(), pool: pool)
         var agent = ObservedPod(state: Self.agent, uid: "agent", version: 1, mechanism: .scheduler)
         agent.state.schedulingPhase = .bound(NodeName("m1"))
         if let port { agent.state.constraints.hostPorts = [HostPort(port: port)] }
@@ -123,6 +123,18 @@ struct RealNodeTests {
             world.apply(.podChanged(pod))
             #expect(Self.purchases(world).count == (port == 9400 ? 0 : 1))
         }
+    }
+
+    @Test("that port stays taken while the DaemonSet's pod is replaced")
+    func portOfReplacedDaemon() {
+        var pool = CapacityWorld.pool()
+        pool.daemons = [Self.agent]
+        var world = Self.withUnknownAgent(port: 9400, pool: pool)
+        world.pass(700_000)
+        var pod = Self.pod("b")
+        pod.state.constraints.hostPorts = [HostPort(port: 9400)]
+        world.apply([.podRemoved(Self.agent.key, uid: "agent"), .podChanged(pod)])
+        #expect(Self.purchases(world) == [])
     }
 
     @Test("a label that nodes of the pool never get is not expected again while the next node starts")

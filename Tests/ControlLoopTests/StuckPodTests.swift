@@ -46,6 +46,15 @@ struct StuckPodTests {
 
     private static let rival = pod("web", bound: "n2", group: nil, isRecreated: true)
 
+    @Test("a pod is evicted if kube-scheduler keeps its node for a more important one", arguments: [Int32(10), -10])
+    func behindNomination(priority: Int32) {
+        var theirs = Self.pod("theirs", group: nil)
+        theirs.state.schedulingPhase = .foreignScheduler("default-scheduler")
+        (theirs.state.priority, theirs.state.nominatedNode) = (priority, NodeName("n2"))
+        var loop = Self.leader([Self.pod("a", pinned: "n2", group: nil, isRecreated: true), theirs])
+        #expect(Self.evictions(&loop, untilMillis: 40_000) == (priority > 0 ? ["a pinnedWithoutRoom(n2)"] : []))
+    }
+
     @Test(
         "a bought node that stays empty for such a pod is reported")
     func keptNode() {
@@ -153,13 +162,16 @@ struct StuckPodTests {
 
     @Test("an eviction is put off while pods keep ending, and takes place afterwards")
     func repeatedLosses() {
-        var loop = Self.leaderAfterEndOfPeer(evictionsLeft: 1).loop
+        var (loop, stuck) = Self.leaderAfterEndOfPeer(evictionsLeft: 1)
+        var wasGivenUp: Bool = false
         for time in stride(from: Int64(35_000), through: 100_000, by: 5000) {
             #expect(Self.evictions(&loop, untilMillis: time) == [])
+            if !loop.isActing(on: stuck.state.key) { wasGivenUp = true }
             let peer = Self.pod("t-\(time)", bound: "n1", group: nil, isRecreated: true, evictionsLeft: 1)
             #expect(
                 loop.drive([.podChanged(peer), .podRemoved(peer.state.key, uid: peer.uid)], atMillis: time).isEmpty)
         }
+        #expect(wasGivenUp, "plans must not count the pod as leaving for all that time")
         #expect(Self.evictions(&loop, untilMillis: 150_000) == ["t-0 pinnedWithoutRoom(n2)"])
     }
 

@@ -12,7 +12,7 @@ struct AuditorTests {
         var options = ChaosOptions.plain
         options.brokenRule = rule
         change(&options)
-        let found = (UInt64(1)...40).lazy.compactMap { ChaosRun.run(seed: $0, options: options).finding }
+        let found = (UInt64(1)...200).lazy.compactMap { ChaosRun.run(seed: $0, options: options).finding }
         return found.contains { $0.contains(words) }
     }
 

@@ -18,19 +18,18 @@ struct NeighbourWorldTests {
     @Test("every rule holds", arguments: Sample.first(1, of: UInt64(1)...12), [NodeSeller.karpenter, .autoscaler])
     func holds(seed: UInt64, seller: NodeSeller) { #expect(Self.run(seed, seller).finding == nil) }
 
-    /// The search starts at a seed that found the rule when the test was written.
     @Test(
         "a deliberately broken rule is found", .allSeedsOnly,
         arguments: [
-            (BrokenRule.ignoresSpendLimits, NodeSeller.karpenter, UInt64(1), "raises the price"),
-            (.ignoresPoolLimits, .karpenter, 12, "raises nvidia.com/gpu"),
-            (.ignoresExpiry, .karpenter, 7, "without a known end"),
-            (.takesThrottlingForFailure, .karpenter, 1, "only throttles"),
-            (.ignoresNeighbour, .karpenter, 2, "bought for the ordinary pods"),
-            (.writesFormerTaints, .autoscaler, 3, "has copied the taint"),
+            (BrokenRule.ignoresSpendLimits, NodeSeller.karpenter, "raises the price"),
+            (.ignoresPoolLimits, .karpenter, "raises nvidia.com/gpu"),
+            (.ignoresExpiry, .karpenter, "without a known end"),
+            (.takesThrottlingForFailure, .karpenter, "only throttles"),
+            (.ignoresNeighbour, .karpenter, "bought for the ordinary pods"),
+            (.writesFormerTaints, .autoscaler, "has copied the taint"),
         ])
-    func finds(rule: BrokenRule, seller: NodeSeller, first: UInt64, words: String) {
-        let found = (first..<first + 100).lazy.map { Self.run($0, seller, breaking: rule).finding }
+    func finds(rule: BrokenRule, seller: NodeSeller, words: String) {
+        let found = (UInt64(1)...200).lazy.map { Self.run($0, seller, breaking: rule).finding }
         #expect(found.contains { $0?.contains(words) == true })
     }
 

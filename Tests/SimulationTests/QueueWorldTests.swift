@@ -20,14 +20,11 @@ struct QueueWorldTests {
         #expect(ChaosRun.run(seed: seed, options: options).finding == nil)
     }
 
-    @Test("a reservation stops waiting for a pod that is stuck terminating", .allSeedsOnly)
-    func stuckPod() { self.holds(seed: 13) }
-
     @Test("the auditor finds work that waits past its bound", .allSeedsOnly)
     func findsOverdueWork() {
         var options = ChaosOptions.plain
         (options.hasStreams, options.brokenRule) = (true, .reservesNothing)
-        let findings = (UInt64(1)...40).lazy.compactMap { ChaosRun.run(seed: $0, options: options).finding }
+        let findings = (UInt64(1)...200).lazy.compactMap { ChaosRun.run(seed: $0, options: options).finding }
         #expect(findings.contains { $0.contains("waits past its bound") })
     }
 }

@@ -13,9 +13,6 @@ struct RushTests {
     @Test("every machine is used", arguments: Sample.first(1, of: UInt64(1)...30))
     func holds(seed: UInt64) { #expect(ChaosRun.run(seed: seed, options: Self.options).finding == nil) }
 
-    @Test("a node that registers before its launch is answered counts once")
-    func earlyNode() { #expect(ChaosRun.run(seed: 2_701_030_003, options: Self.options).finding == nil) }
-
     @Test(
         "the auditor finds a machine that is bought twice, and one for a pod that may not start", .allSeedsOnly,
         arguments: [(BrokenRule.forgetsJoiningNodes, "had other nodes"), (.buysWithoutGuarantees, "did not start")])

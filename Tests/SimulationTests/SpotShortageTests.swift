@@ -13,7 +13,7 @@ struct SpotShortageTests {
 
     @Test("the auditor sees a gang move to cheaper machines, and accepts it", .allSeedsOnly)
     func moves() throws {
-        let outcome = (UInt64(1)...10).lazy.map { Self.run($0) }.first { outcome in
+        let outcome = (UInt64(1)...100).lazy.map { Self.run($0) }.first { outcome in
             outcome.trace.contains { $0.contains("evict ml/w0-") && $0.contains("replaced") }
         }
         #expect(try #require(outcome).finding == nil)

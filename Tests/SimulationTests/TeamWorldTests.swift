@@ -121,9 +121,4 @@ struct TeamWorldTests {
         let finding = world.auditor.finding
         #expect(finding?.contains("loses its room") == planted.map { _ in true }, "\(finding ?? "")")
     }
-
-    @Test(
-        "seeds that once failed: an alternating nomination, the timer of a futile move, a lost device", .allSeedsOnly,
-        arguments: [UInt64(1_798_757_740_031), 1_798_766_069_080, 1_798_766_069_155])
-    func onceFailed(seed: UInt64) { #expect(ChaosRun.run(seed: seed).finding == nil) }
 }

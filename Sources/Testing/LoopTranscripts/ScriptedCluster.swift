@@ -272,6 +272,9 @@ struct ScriptedCluster: LoopWorld {
     var nowMillis: Int64 { self.now }
 
     mutating func note(_ output: Output, after events: [Event]) {
+        for workload in self.loop.placementOutcome?.plan.setAside ?? [] {
+            self.note("the verifier refuses the plan for \(workload.pods.map(\.name))")
+        }
         for hold in output.lapsedHolds {
             self.note("tell \(hold.leader.key.name) that \(hold.missingCount) are missing")
         }
