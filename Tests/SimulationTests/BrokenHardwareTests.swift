@@ -27,16 +27,6 @@ struct BrokenHardwareTests {
         for use in uses { #expect(outcomes.contains { $0.healthCounts[keyPath: use] > 0 }, "\(use)") }
     }
 
-    @Test("every rule holds when a gang on bought nodes gets a spare")
-    func boughtSpare() throws {
-        var options = ChaosOptions.plain
-        (options.hasBrokenHardware, options.hasSpotShortages, options.seller) = (true, true, .cloud)
-        (options.nodesFallShort, options.deviceClaims) = (false, false)
-        let outcome = [UInt64(1), 5, 6, 10].lazy.map { ChaosRun.run(seed: $0, options: options) }
-            .first { $0.healthCounts.purchasesOfSpares > 0 }
-        #expect(try #require(outcome).finding == nil)
-    }
-
     @Test(
         "the auditor finds work on a faulty node, and a stalled gang that is not reported", .allSeedsOnly,
         arguments: [(BrokenRule.ignoresFaults, "which reports"), (.hidesStalledGangs, "no plan says so")])

@@ -137,7 +137,7 @@ public struct ControlLoop: Sendable {
     public mutating func apply(_ events: [Event], atMillis time: Int64) -> [Action] {
         self.advance(events, atMillis: time)
         // Only `step` returns these.
-        _ = (self.outbox.take(\.cleanups), self.outbox.take(\.lapsedHolds))
+        _ = (self.outbox.take(\.cleanups), self.outbox.take(\.lapsedHolds), self.outbox.take(\.begunMoves))
         return self.outbox.take(\.actions)
     }
 

@@ -98,6 +98,10 @@ struct Outbox: Sendable {
 
     mutating func record(stalledMoveOf pod: PodTarget) { self.output.stalledMoves.append(pod) }
 
+    mutating func record(_ move: Move) {
+        self.output.begunMoves.append(BegunMove(purpose: move.purpose, pods: move.pods, nodes: move.nodes))
+    }
+
     mutating func record(_ node: LeftOverNode) { self.output.leftOverNodes.append(node) }
 
     mutating func record(_ kind: MachineEvent.Kind, of claim: LaunchClaim, count: Int = 1) {

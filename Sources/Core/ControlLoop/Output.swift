@@ -21,4 +21,5 @@ package struct Output: Sendable {
     package var lapsedHolds: [LapsedHold] = []
     /// Replicas that are not moved after all, because their service has not recovered.
     package var stalledMoves: [PodTarget] = []
+    package var begunMoves: [BegunMove] = []
 }

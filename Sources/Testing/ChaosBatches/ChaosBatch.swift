@@ -36,8 +36,9 @@ package struct ChaosBatch: ParsableArguments {
     ///
     /// - Parameters:
     ///   - command: The start of the command that replays a failed seed.
+    ///   - requiresAllKinds: Whether the batch also fails if a kind of eviction, move or purchase never occurs.
     ///   - write: Gets the traces, the failures and the summary, in whole lines.
-    package func run(as command: String, write: (String) -> Void) -> Bool {
+    package func run(as command: String, requiresAllKinds: Bool = false, write: (String) -> Void) -> Bool {
         var options = ChaosOptions()
         options.keepsTrace = self.trace
         options.nodesFallShort = self.nodesFallShort ? true : nil
@@ -50,6 +51,7 @@ package struct ChaosBatch: ParsableArguments {
         var summary = ChaosSummary()
         for seed in self.from..<self.from + self.seeds {
             options.isRush = self.rush || seed % 7 == 5 && !self.everything && !self.nodesFallShort
+            options.scene = self.rush || self.everything || self.nodesFallShort ? nil : Scene(seed: seed)
             // A failed check traps, so its seed cannot be named afterwards.
             if setting == "1" { write("checking seed \(seed)\n") }
             let outcome = StateChecks.run(enabled: checksState) { ChaosRun.run(seed: seed, options: options) }
@@ -60,6 +62,8 @@ package struct ChaosBatch: ParsableArguments {
             }
         }
         write(summary.text)
-        return summary.failures == 0
+        let missing: [String] = requiresAllKinds ? summary.census.missingKinds : []
+        for kind in missing { write("never occurred, and so was not tested: \(kind)\n") }
+        return summary.failures == 0 && missing.isEmpty
     }
 }

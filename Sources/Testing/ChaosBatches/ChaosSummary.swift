@@ -4,6 +4,7 @@ import Simulation
 struct ChaosSummary {
     private var seeds = 0
     private(set) var failures = 0
+    private(set) var census: Census = Census()
     private var millis: Int64 = 0
     private var faults: [String: Int] = [:]
     private var evictions = 0
@@ -19,6 +20,7 @@ struct ChaosSummary {
         self.launches += outcome.launchCount
         self.emptied += outcome.emptiedCount
         self.questions += outcome.questionCount
+        self.census.add(outcome.census)
         self.faults.merge(outcome.faults, uniquingKeysWith: +)
     }
 
@@ -32,6 +34,8 @@ struct ChaosSummary {
         for fault in self.faults.sorted(by: { ($1.value, $0.key) < ($0.value, $1.key) }) {
             text += "  \(fault.key): \(fault.value)\n"
         }
+        text += "evictions, moves and purchases\n"
+        for kind in Census.kinds { text += "  \(kind): \(self.census.counts[kind, default: 0])\n" }
         return text
     }
 }

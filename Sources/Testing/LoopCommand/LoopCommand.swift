@@ -22,9 +22,14 @@ struct LoopCommand: ParsableCommand {
 
         @OptionGroup var batch: ChaosBatch
 
+        @Flag(help: "Also fail if a kind of eviction, move or purchase never occurs.")
+        var requireAllKinds: Bool = false
+
         func run() throws {
             let program: String = CommandLine.arguments.first ?? "berth-loop"
-            if !self.batch.run(as: "\(program) seeds", write: LoopCommand.write) { throw LoopCommand.failed }
+            let hasPassed: Bool = self.batch.run(
+                as: "\(program) seeds", requiresAllKinds: self.requireAllKinds, write: LoopCommand.write)
+            if !hasPassed { throw LoopCommand.failed }
         }
     }
 

@@ -9,12 +9,15 @@ extension Auditor {
 
     /// Checks a launch whose machines have just been created.
     mutating func checkLaunch(_ token: String, of name: String, _ world: ChaosWorld, atMillis now: Int64) {
-        if self.launched.insert(token).inserted { self.launchCount += 1 }
+        if self.launched.insert(token).inserted {
+            self.launchCount += 1
+            if let purpose = self.machineUse.purpose(of: token) {
+                self.census.countPurchase(purpose, from: world.cloud.seller)
+            }
+        }
         guard now > self.forgiveUntilMillis else { return }
         guard let pool = world.cloud.pools.first(where: { $0.name == name }) else { return }
-        // Count only machines that a launch bought and that are not being drained. Berth may not know yet about
-        // replacements that a node group created.
-        let bought = world.cloud.living.filter { $0.pool == name && !$0.token.isEmpty && $0.drainedSinceMillis == nil }
+        let bought = world.boughtMachines(of: name)
         if bought.count > pool.maxNodes {
             self.report("\(token) makes \(bought.count) machines of at most \(pool.maxNodes) in \(name) at \(now)")
         }
@@ -24,12 +27,15 @@ extension Auditor {
             self.report(
                 "\(token) raises the price of \(name) to \(price), above \(limit.maxPerHourMicroUSD), at \(now)")
         }
+        if let allowed = world.month?.allowedPrices[token], price > allowed {
+            self.report("\(token) raises the price to \(price), although \(allowed) are left for the month, at \(now)")
+        }
         if world.store.claims[token] == nil, !self.removedClaims.contains(token) {
             self.report("\(token) is launched without a launch claim at \(now)")
         }
     }
 
-    private static func price(of machines: [SimulatedCloud.Instance], in pool: NodePool) -> Int64 {
+    static func price(of machines: [SimulatedCloud.Instance], in pool: NodePool) -> Int64 {
         machines.reduce(0) { sum, machine in
             sum + (pool.offerings.first { $0.key == machine.offering }?.pricePerHourMicroUSD ?? 0)
         }
@@ -70,6 +76,9 @@ extension Auditor {
             // A decision to delete a machine is final: pods that were bound before its node was tainted may finish
             // there.
             let isLeaving = claim?.machines.contains { $0.id == machine.id && $0.phase == .leaving } ?? false
+            if node.isHiddenFromKarpenter, !isLeaving, !world.store.workPods(on: name).isEmpty {
+                return "\(name) is in use, and stays hidden from Karpenter"
+            }
             if let taint = node.taints.first(where: { !isLeaving || $0 != .scaleDown }) {
                 return "\(name) keeps \(taint.key)"
             }

@@ -49,9 +49,8 @@ extension Auditor {
 
     /// The pool's budget, or else a tenth of its machines.
     private static func emptyingLimit(of replica: SimulatedReplica) -> Int {
-        guard var pool = replica.view.pools.first else { return 1 }
-        pool.nodeCount = pool.maxNodes
-        return pool.disruptionLimit(atSeconds: 0) ?? (pool.nodeCount + 9) / 10
+        guard let pool = replica.view.pools.first else { return 1 }
+        return pool.mostDisruptions(for: .underutilized) ?? (pool.maxNodes + 9) / 10
     }
 
     /// Checks that all moved pods fit on the other nodes, assuming that no other pod is added or removed.

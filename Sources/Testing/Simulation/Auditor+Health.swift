@@ -6,7 +6,6 @@ package struct HealthCounts: Hashable, Sendable {
     package var repairs = 0
     package var evictionsForRepairs = 0
     package var placementsOnSpares = 0
-    package var purchasesOfSpares = 0
     package var evictionsForStartTimeouts = 0
     /// The most that one plan has named.
     package var idleHolders = 0
@@ -43,11 +42,6 @@ extension Auditor {
     mutating func checkRepairs(
         _ actions: [PoolAction], of replica: SimulatedReplica, after refusals: [KubeletRefusal], atMillis now: Int64
     ) {
-        if replica.isBuying(actions),
-            replica.loop.published?.purchases?.purchases.contains(where: \.isForSpares) == true
-        {
-            self.healthCounts.purchasesOfSpares += 1
-        }
         for action in actions {
             guard case .taint(let name, let taint, true) = action.kind, taint.value.hasPrefix("fault-") else {
                 continue

@@ -25,7 +25,8 @@ extension Auditor {
     }
 
     /// Checks that a replacement costs less than what it replaces: by the machine, by the device or by the gang. Berth may
-    /// leave spot machines for dearer ones only if the cloud has taken such machines away, or refused them.
+    /// leave spot machines for dearer ones only if the cloud has taken such machines away, or refused them. A
+    /// drifted node is replaced at any price.
     mutating func checkSaving(of claim: LaunchClaim, _ world: ChaosWorld) {
         guard let old = claim.replaces.flatMap({ world.cloud.instances[MachineID($0.rawValue)] }),
             let offerings = world.cloud.pools.first(where: { $0.name == claim.pool })?.offerings,
@@ -33,6 +34,7 @@ extension Auditor {
             let to = offerings.first(where: { $0.key == claim.offering })
         else { return }
         self.replacementTokens.insert(claim.token)
+        guard !world.driftedNodes.contains(NodeName(old.id.rawValue)) else { return }
         let (before, after) = (from.pricePerHourMicroUSD, to.pricePerHourMicroUSD)
         let pods = world.store.pods.values.map(\.state)
         let gangs = Set(pods.filter { $0.node == claim.replaces }.compactMap(\.group))

@@ -26,7 +26,8 @@ extension Auditor {
 
     mutating func checkStandIns(_ world: ChaosWorld) {
         guard let kueue = world.kueue, let leader = world.leaseHolder.map({ world.replicas[$0] }) else { return }
-        for pod in leader.loop.podUIDs.keys.compactMap(leader.standIn).sorted(by: { $0.uid < $1.uid }) {
+        let missing: [PodKey] = leader.loop.podUIDs.keys.filter { leader.view.pods[$0] == nil }
+        for pod in missing.compactMap(leader.standIn).sorted(by: { $0.uid < $1.uid }) {
             guard let deleted = kueue.deletedMillis[String(pod.uid.prefix { $0 != "/" })],
                 world.now - deleted > Self.deletionMillis
             else { continue }

@@ -34,6 +34,7 @@ struct Auditor {
     var machineUse: MachineUse = MachineUse()
     /// The gangs that an eviction has left below their minimum.
     var tears: [PodGroupKey: Tear] = [:]
+    var census: Census = Census()
     var healthCounts = HealthCounts()
     var seenRefusals = SeenRefusals()
     /// Since when each pod that cannot start has been missing from the leader's plan, by UID.
@@ -68,6 +69,7 @@ struct Auditor {
         self.checkMoves(actions, of: replica, atMillis: now)
         self.checkGangMoves(actions, of: replica, atMillis: now)
         self.checkGuarantees(actions, of: replica, atMillis: now)
+        self.checkQuota(actions, of: replica, atMillis: now)
         self.checkHolds(actions, of: replica, atMillis: now)
         self.checkFaults(actions, of: replica, atMillis: now)
         if let placements = replica.loop.placements {

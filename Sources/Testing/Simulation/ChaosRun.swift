@@ -48,6 +48,10 @@ public struct ChaosOptions: Hashable, Sendable {
     package var isRush: Bool = false
     /// The CPU time of an analysis, from which the loop derives its pauses. Nil to let the seed decide.
     package var analysisMillis: Int?
+    /// Nil to let the seed decide.
+    package var parts: Set<WorldPart>?
+    package var scene: Scene?
+    var hasDisturbances: Bool = true
     /// A rule that the simulated Berth breaks on purpose, to test that the auditor detects it.
     public var brokenRule: BrokenRule?
 
@@ -83,6 +87,7 @@ public struct ChaosOutcome: Hashable, Sendable {
     /// The events of the run, one line each; empty unless `keepsTrace` was set.
     public var trace: [String]
     package var healthCounts = HealthCounts()
+    package var census: Census = Census()
 }
 
 /// Runs the control loop in a small cluster with many faults, under a virtual clock.
@@ -90,13 +95,14 @@ public struct ChaosOutcome: Hashable, Sendable {
 /// The same seed and options give the same outcome on every machine.
 public enum ChaosRun {
     public static func run(seed: UInt64, options: ChaosOptions = ChaosOptions()) -> ChaosOutcome {
-        var world = ChaosWorld(seed: seed, options: options.isRush ? options.withoutFaultsOfNodes : options)
+        let options: ChaosOptions = options.isRush ? options.withoutFaultsOfNodes : options
+        var world = ChaosWorld(seed: seed, options: options.scene?.applied(to: options, seed: seed) ?? options)
         let finding = world.run()
         if finding != nil { world.noteLastPlan() }
         return ChaosOutcome(
             seed: seed, simulatedMillis: world.now, faults: world.faults,
             evictionCount: world.auditor.evictionCount, launchCount: world.auditor.launchCount,
             emptiedCount: world.auditor.emptiedCount, questionCount: world.auditor.questionCount, finding: finding,
-            trace: world.trace, healthCounts: world.auditor.healthCounts)
+            trace: world.trace, healthCounts: world.auditor.healthCounts, census: world.auditor.census)
     }
 }

@@ -94,7 +94,7 @@ extension ChaosWorld {
         let target = action.target
         switch action.kind {
         case .release(_, let assignment):
-            let result = self.store.release(target, to: assignment.node)
+            let result = self.store.release(target, to: assignment.node, loanEnd: assignment.borrowedUntilSeconds)
             if result == .succeeded { self.auditor.checkRoom(for: assignment, self.store, atMillis: self.now) }
             return result
         case .bind(_, let assignment):
@@ -103,7 +103,9 @@ extension ChaosWorld {
             {
                 return result
             }
-            let result = self.store.bind(target.key, uid: target.uid, to: assignment.node, isPlacedByBerth: true)
+            let result = self.store.bind(
+                target.key, uid: target.uid, to: assignment.node, isPlacedByBerth: true,
+                loanEnd: assignment.borrowedUntilSeconds)
             if result == .succeeded { self.auditor.checkRoom(for: assignment, self.store, atMillis: self.now) }
             return result
         case .evict where action.isDryRun:
@@ -113,6 +115,7 @@ extension ChaosWorld {
             let pod = self.store.pod(target.key, uid: target.uid)
             let result = self.store.evict(target.key, uid: target.uid)
             if result == .succeeded, let pod, !pod.state.isTerminating {
+                self.auditor.census.countEviction(reason, self.replicas[index].loop.cause(of: reason))
                 self.auditor.checkEviction(of: pod.observed, reason, self)
             }
             return result

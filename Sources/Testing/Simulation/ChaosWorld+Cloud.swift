@@ -51,15 +51,14 @@ extension ChaosWorld {
             if case .launch = action.kind, mayGoOn {
                 self.after(quick, reply(.unknown))
             } else if case .launch(let claim) = action.kind {
-                if self.cloud.instances.values.contains(where: { $0.token == claim.token }) {
-                    self.count("launch refused although it has machines")
-                }
+                self.noteRefusal(of: claim)
                 self.after(quick, reply(.refused(.noCapacity)))
             } else {
                 self.after(quick, reply(.conflict))
             }
         case .rejected:
-            if case .launch = action.kind {
+            if case .launch(let claim) = action.kind {
+                self.noteRefusal(of: claim)
                 let refusals: [LaunchRefusal] = self.cloud.seller == .cloud ? [.quota, .denied, .invalid] : [.denied]
                 self.after(quick, reply(.refused(self.generator.pick(refusals))))
             } else {
@@ -71,6 +70,11 @@ extension ChaosWorld {
         }
         self.count("pool call \(fate)")
         self.note("\(action.id) of replica \(index) is \(fate)")
+    }
+
+    private mutating func noteRefusal(of claim: LaunchClaim) {
+        guard self.cloud.instances.values.contains(where: { $0.token == claim.token }) else { return }
+        self.count("launch refused although it has machines")
     }
 
     mutating func land(_ call: PoolCall) {
@@ -122,7 +126,10 @@ extension ChaosWorld {
             if isPresent, self.options.brokenRule == .writesFormerTaints, let former {
                 node.taints.append(Taint(key: former, effect: taint.effect))
             }
-            if isPresent {
+            if taint == .kept {
+                // The import shows this taint only as a flag.
+                node.isHiddenFromKarpenter = isPresent
+            } else if isPresent {
                 self.auditor.checkTaint(taint, on: name, atMillis: self.now)
                 node.taints.append(taint)
             } else if taint.key == Taint.scaleDown.key, self.cloud.seller == .autoscaler, let machine = node.machine {
@@ -150,9 +157,9 @@ extension ChaosWorld {
         self.interrupt(self.generator.pick(spot).id)
     }
 
-    mutating func interrupt(_ machine: MachineID) {
+    mutating func interrupt(_ machine: MachineID, afterMillis millis: Int? = nil) {
         guard !self.isHealing, self.cloud.instances[machine]?.isGone == false else { return }
-        let lead = self.generator.pick([0, 5000, 35_000, 120_000])
+        let lead = millis ?? self.generator.pick([0, 5000, 35_000, 120_000])
         self.count("spot interruption")
         self.cloud.reclaimed.insert(machine)
         self.note("\(machine) is taken in \(lead / 1000) s")

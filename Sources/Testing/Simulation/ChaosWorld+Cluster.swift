@@ -84,6 +84,7 @@ extension ChaosWorld {
             guard ordinal == 0 || self.mayCreateFollowers(of: workload) else { return }
             self.workloads[index].createdSeconds = max(1, self.now / 1000)
             var pod = self.workloads[index].pod(ordinal)
+            guard self.quotaAdmits(pod, of: index) else { return }
             pod.controllerName = workload.name
             if workload.isService {
                 pod.replica = Replica(

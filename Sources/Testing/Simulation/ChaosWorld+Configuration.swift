@@ -26,13 +26,18 @@ extension ChaosWorld {
         configuration.health.repairs = self.health.repairs
         configuration.health.startTimeoutSeconds = self.kubelets.startTimeoutSeconds
         configuration.nominatesReleases = self.nominatesReleases
+        configuration.servesExtender = self.hasExtender && self.has(.followers)
+        configuration.hidesKeptNodes = true
+        configuration.spendingIntervalMillis = SimulatedMonth.intervalMillis
         self.options.brokenRule?.apply(to: &configuration)
         return configuration
     }
 
-    /// Faults occur for only three minutes, and should meet every step of a machine's life.
+    /// Most faults occur within three minutes, and should meet every step of a machine's life.
     private func shortenWaits(of configuration: inout ControlLoopConfiguration) {
         configuration.planner.queue.reserveAfterSeconds = self.reserveAfterSeconds
+        (configuration.firstBackoffSeconds, configuration.longestBackoffSeconds) = Self.backoffSeconds
+        guard !self.has(.longFaults) else { return }
         configuration.health.probationSeconds = 30
         configuration.purchaseDelayMillis = 500
         configuration.joinMillis = 60_000
@@ -41,7 +46,6 @@ extension ChaosWorld {
         configuration.consolidateMillis = 20_000
         configuration.returnMillis = 30_000
         configuration.restMillis = 300_000
-        (configuration.firstBackoffSeconds, configuration.longestBackoffSeconds) = Self.backoffSeconds
         configuration.unreadyMillis = 60_000
     }
 }

@@ -49,11 +49,9 @@ extension ChaosWorld {
     /// Passes the replica's new plan to its extender. kube-scheduler does not see plans, so the extender updates each
     /// pod that it refused and that now has a node, which triggers a retry. The update may fail.
     mutating func publishToExtender(of index: Int) {
-        let replica = self.replicas[index]
-        guard self.hasExtender, let published = replica.loop.placements, published.cycle != replica.extender.cycle
-        else {
-            return
-        }
+        guard self.hasExtender, case let replica = self.replicas[index],
+            replica.loop.placementCycle != replica.extender.cycle, let published = replica.loop.placements
+        else { return }
         let recalls = self.replicas[index].extender.publish(published, uids: replica.view.pods.mapValues(\.uid))
         for recall in recalls where !self.fate().isLost {
             self.note("replica \(index) calls \(recall.pod) back for \(recall.node)")

@@ -5,7 +5,7 @@ import SchedulingModel
 extension ChaosWorld {
     struct HealthState {
         /// Whether Berth moves pods off faulty nodes.
-        let repairs: Bool
+        var repairs: Bool
         /// Whether gangs ask for spares, until the last fault.
         let hasSpares: Bool
         /// The nodes that have ever reported a fault.
@@ -68,6 +68,13 @@ extension ChaosWorld {
         self.count("hardware fault")
         self.report("XIDErrors", on: node.name)
         self.endFault(of: node.name, after: 5000...120_000)
+    }
+
+    mutating func breakHardware(of name: NodeName, forMillis millis: Int) {
+        self.count("hardware fault")
+        self.report("XIDErrors", on: name)
+        self.health.lastingReports[name] = self.store.nodes[name]?.healthFacts.reports
+        self.after(millis...millis, .health(.endLastingFault(name)))
     }
 
     /// Where Berth repairs, half of the faults last longer. A repair begins after 60 s, and evicts after 330 s.

@@ -7,7 +7,7 @@ extension ChaosWorld {
         /// Whether this world has such faults.
         let occur: Bool
         /// Berth's `health.startTimeoutSeconds`.
-        let startTimeoutSeconds: Int64?
+        var startTimeoutSeconds: Int64?
         /// The nodes whose device plugin fails every allocation.
         var brokenPlugins: Set<NodeName> = []
         /// The names of the workloads whose first pod cannot pull its image.

@@ -3,6 +3,12 @@ import SchedulingModel
 
 /// Simulates machines from their launch to their end, and their nodes.
 extension ChaosWorld {
+    /// The machines that a launch has bought, and that are not being drained. Berth may not know yet about the
+    /// replacements that a node group has created.
+    func boughtMachines(of pool: String) -> [SimulatedCloud.Instance] {
+        self.cloud.living.filter { $0.pool == pool && !$0.token.isEmpty && $0.drainedSinceMillis == nil }
+    }
+
     mutating func launch(_ claim: LaunchClaim) -> PoolResult {
         let before = self.cloud.livingCount(of: claim.pool)
         var part = claim.count
@@ -95,7 +101,7 @@ extension ChaosWorld {
             guard let node = self.store.nodes[NodeName(deletion.machine.rawValue)] else { continue }
             // With a working watch, the loop's own proof must be right.
             if deletion.proof == .empty, self.replicas[call.replica].failingWatch == nil,
-                self.cloud.seller != .autoscaler
+                !self.seesPodsLate(call.replica), self.cloud.seller != .autoscaler
             {
                 self.auditor.checkDeletion(deletion.machine, self, atMillis: self.now)
             }

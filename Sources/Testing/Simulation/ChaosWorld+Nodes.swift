@@ -90,6 +90,8 @@ extension ChaosWorld {
         guard var node = self.asDelivered(name) else { return }
         // The node becomes ready again, and the taints of Berth and Karpenter stay.
         node.taints = self.store.nodes[name]?.taints.filter { $0.key.contains("berth") || $0 == .disrupted } ?? []
+        node.isHiddenFromKarpenter = self.store.nodes[name]?.isHiddenFromKarpenter ?? false
+        node.labels[NodeState.driftLabel] = self.store.nodes[name]?.labels[NodeState.driftLabel]
         node.healthFacts.reports = self.health.lastingReports[name] ?? []
         if self.store.nodes[name] != node { self.store.put(node) }
         for pod in self.store.pods(on: name) {

@@ -11,12 +11,14 @@ extension ChaosWorld {
     /// Delivers new changes to every watch, and to the simulated controllers.
     mutating func spreadChanges() {
         self.store.updateBudgets()
+        self.spreadQuota()
         for change in self.store.takeChanges() {
             if case .node(let node) = change { self.auditor.noteNode(node, atMillis: self.now) }
             for replica in self.replicas.indices where self.replicas[replica].isAlive {
                 let lag =
                     self.generator.once(in: 20) ? self.generator.int(in: 100...900) : self.generator.int(in: 1...60)
-                let time = max(self.replicas[replica].lastDelivery[change.kindIndex], self.now + Int64(lag))
+                let arrival: Int64 = self.now + Int64(lag) + self.extraLagMillis(of: change, for: replica)
+                let time = max(self.replicas[replica].lastDelivery[change.kindIndex], arrival)
                 self.replicas[replica].lastDelivery[change.kindIndex] = time
                 let epoch = self.replicas[replica].epoch
                 self.queue.schedule(.deliver(replica, epoch: epoch, change), atMillis: time)
@@ -62,6 +64,11 @@ extension ChaosWorld {
     mutating func relist(_ index: Int) {
         self.replicas[index].epoch += 1
         self.replicas[index].view = SimulatedReplica.View(self.store)
+        // The new watches are not behind.
+        if self.replicas[index].slowWatch.take() != nil {
+            self.replicas[index].lastDelivery = self.replicas[index].lastDelivery.map { min($0, self.now) }
+        }
+        self.showQuota(to: index)
         self.auditor.seenRefusals.forget(replica: index)
         let list = Event.observed(self.listingRequests(self.store.observed, by: index))
         self.show(self.kubelets.refusals, to: index, before: [list])
@@ -90,6 +97,14 @@ extension ChaosWorld {
         for record in output.noticeRecords {
             self.note("replica \(index) notes \(record.node) \(record.source): \(record.kind)")
         }
+        for move in output.begunMoves {
+            self.note("replica \(index) moves \(move.pods) for \(move.purpose)")
+            self.auditor.census.countMove(move.purpose)
+        }
+        if !output.begunMoves.isEmpty || !poolActions.isEmpty {
+            self.auditor.checkPoolBudgets(output, of: self.replicas[index].view, atMillis: self.now)
+        }
+        if self.replicas[index].loop.isLeader { self.answerPolls(of: index, after: 1...100) }
         self.sendMemoryCalls(of: output, from: index)
         self.auditor.checkSight(output, of: self.replicas[index], atMillis: self.now)
         self.checkCrashedGangs(actions, of: index, atMillis: time)
@@ -107,6 +122,7 @@ extension ChaosWorld {
         self.send(output.evictionTrials, from: index)
         if !poolActions.isEmpty {
             self.auditor.machineUse.noteOrders(poolActions, of: self.replicas[index], atMillis: self.now)
+            if self.month != nil { self.noteMonthlyAllowance(for: self.replicas[index].newClaims(in: poolActions)) }
             self.auditor.checkPurchases(poolActions, of: self.replicas[index], self)
             self.auditor.checkRequestPurchases(poolActions, of: self.replicas[index], self)
             for case .record(let claim) in poolActions.map(\.kind) where claim.version == 0 {
@@ -126,15 +142,18 @@ extension ChaosWorld {
             self.scheduleWake(index)
             self.startAnalysis(of: index)
         }
-        for case let plan? in [self.replicas[index].loop.placements, self.replicas[index].loop.published] {
-            if case .refused(let violations) = plan.verdict {
+        let (outcome, published) = (self.replicas[index].loop.placementOutcome, self.replicas[index].loop.published)
+        for case (let plan, let verdict)? in [
+            outcome.map { ($0.plan, $0.verdict) }, published.map { ($0.plan, $0.verdict) },
+        ] {
+            if case .refused(let violations) = verdict {
                 self.auditor.report("the verifier refused a plan: \(violations)")
             }
-            if let workload = plan.plan.setAside.first {
+            if let workload = plan.setAside.first {
                 self.auditor.report("the planner set \(workload.pods) aside: \(workload.violations)")
             }
         }
-        if let violations = self.replicas[index].loop.published?.purchaseViolations, !violations.isEmpty {
+        if let violations = published?.purchaseViolations, !violations.isEmpty {
             self.auditor.report("the verifier refused a purchase: \(violations)")
         }
     }

@@ -61,6 +61,7 @@ extension ChaosOptions {
         (options.nodesFallShort, options.hasDaemonSets, options.hasBrokenHardware) = (false, false, false)
         (options.hasFailingKubelets, options.hasStreams, options.hasKueue) = (false, false, false)
         (options.hasNeighbour, options.deviceClaims, options.hasEverything) = (false, false, false)
+        options.parts = [.followers]
         return options
     }
 }

@@ -65,6 +65,13 @@ struct ChaosWorld {
         case kueue(KueueStep)
         case health(HealthStep)
         case kubeletStep(KubeletStep)
+        /// The next event of a part.
+        case part(WorldPart)
+        case endRestrictions
+        /// A replica's watch delivers the quota.
+        case showQuota(Int)
+        /// The scene goes on.
+        case act(Int)
         case disturb
         case elect
         case restart(Int)
@@ -90,6 +97,13 @@ struct ChaosWorld {
     let searchesFixes: Bool
     /// The CPU time that an analysis is said to take, which sets the pauses: none, 1 and 4 s, or 1.5 and 30 s.
     let analysisMillis: Int
+    /// The random streams of the parts that this world has.
+    var parts: [WorldPart: SeededGenerator]
+    var quota: SimulatedQuota = SimulatedQuota()
+    /// Nil if there is no monthly limit.
+    var month: SimulatedMonth?
+    /// The nodes that have ever drifted.
+    var driftedNodes: Set<NodeName> = []
     var memories: RecordsInMemory = RecordsInMemory()
     /// The launch that the node group of each offering records as open.
     var openLaunches: [OfferingKey: OpenLaunch] = [:]
@@ -139,7 +153,6 @@ struct ChaosWorld {
     var startingUntilMillis: Int64 = 0
 
     init(seed: UInt64, options: ChaosOptions) {
-        self.options = options
         self.nodesFallShort = options.nodesFallShort ?? (seed % 3 == 0)
         self.hasDaemonSets = options.hasDaemonSets ?? (seed / 3 % 3 == 0)
         let hasEverything = options.hasEverything
@@ -157,6 +170,11 @@ struct ChaosWorld {
         self.kueue = options.hasKueue ?? (hasEverything || seed % 17 == 16) ? SimulatedKueue() : nil
         let hasNeighbour = options.hasNeighbour ?? (options.seller == nil && self.kueue == nil && seed % 13 == 12)
         self.neighbour = hasNeighbour ? SimulatedNeighbour() : nil
+        var parts: [WorldPart: SeededGenerator] = WorldPart.streams(of: options.parts, seed: seed)
+        // Streams and expiring nodes would fill the hours with too many steps.
+        if self.hasStreams || hasNeighbour || options.scene != nil { parts[.longFaults] = nil }
+        self.parts = parts
+        self.options = parts[.longFaults] == nil ? options : options.withLongFaults
     }
 
     // MARK: Running
@@ -173,6 +191,8 @@ struct ChaosWorld {
         // Berth limits its repairs per hour, and remembers repeated faults and announced expiries for an hour.
         let remembers = self.hasBrokenHardware || self.neighbour != nil
         var extraMillis = self.kubelets.memoryMillis + (remembers ? 4 * 3_600_000 : 0)
+        extraMillis += self.has(.longFaults) ? Self.longRestMillis : self.parts.isEmpty ? 0 : Self.restrictionMillis
+        var checkedMillis: Int64 = 0
         while self.queue.nextMillis ?? end <= end, let next = self.queue.popNext() {
             if case .wake(let replica, _) = next.step, self.deadline(of: replica) == nil {
                 // The loop has no deadline any more. A new deadline schedules its own `wake` step.
@@ -201,16 +221,25 @@ struct ChaosWorld {
             self.perform(next.step)
             self.spreadChanges()
             self.wakeAutoscaler()
-            self.auditor.checkWaitingClaims(self)
-            self.auditor.checkStandIns(self)
-            self.auditor.checkDoublePayment(self)
-            if self.hasBrokenHardware { self.auditor.checkStalledGangs(self) }
-            self.auditor.checkQueue(self)
-            self.auditor.checkTornGangs(self)
-            if self.kubelets.occur { self.auditor.checkIdleHolders(self) }
+            // Most steps come in bursts, and these rules allow seconds.
+            let endsBurst: Bool = self.queue.nextMillis ?? .max > self.now + 500
+            if endsBurst || self.now >= checkedMillis + 2000 {
+                checkedMillis = self.now
+                self.checkLastingStates()
+            }
             if let finding = self.auditor.finding { return finding }
         }
         return nil
+    }
+
+    private mutating func checkLastingStates() {
+        self.auditor.checkWaitingClaims(self)
+        self.auditor.checkStandIns(self)
+        self.auditor.checkDoublePayment(self)
+        if self.hasBrokenHardware { self.auditor.checkStalledGangs(self) }
+        self.auditor.checkQueue(self)
+        self.auditor.checkTornGangs(self)
+        if self.kubelets.occur { self.auditor.checkIdleHolders(self) }
     }
 
     mutating func perform(_ step: Step) {
@@ -255,6 +284,13 @@ struct ChaosWorld {
         case .kueue(let step): self.perform(step)
         case .health(let step): self.perform(step)
         case .kubeletStep(let step): self.perform(step)
+        case .part(let part): self.perform(part)
+        case .endRestrictions: self.endRestrictions()
+        case .showQuota(let replica):
+            guard self.replicas[replica].isAlive else { return }
+            self.showQuota(to: replica)
+            self.apply(.tick, to: replica)
+        case .act(let number): self.play(act: number)
         case .disturb: if self.isRush { self.continueRush() } else { self.disturb() }
         case .elect: self.elect()
         case .restart(let replica): self.restart(replica)
@@ -303,6 +339,28 @@ struct ChaosWorld {
     }
 
     private mutating func build() {
+        if let scene = self.options.scene {
+            self.hasExtender = self.generator.once(in: 3)
+            self.begin(scene)
+        } else {
+            self.buildCluster()
+        }
+        for index in 0..<self.generator.int(in: 1...2) {
+            let whole = self.generator.once(in: 2)
+            let seed = self.generator.next()
+            self.replicas.append(SimulatedReplica(seed: seed, seesWhole: whole))
+            self.after(0...500, .restart(index))
+        }
+        self.after(500...1000, .elect)
+        if self.options.hasDisturbances {
+            self.after(self.options.scene == nil ? 1000...5000 : 40_000...200_000, .disturb)
+        }
+        self.queue.schedule(.heal, atMillis: self.options.chaosMillis)
+        self.beginParts()
+        self.spreadChanges()
+    }
+
+    private mutating func buildCluster() {
         let nodeCount = self.generator.int(in: self.isRush ? 0...2 : 2...6)
         self.deviceAllocator =
             self.options.deviceClaims ?? self.generator.once(in: 3)
@@ -324,16 +382,6 @@ struct ChaosWorld {
         } else {
             for _ in 0..<self.generator.int(in: 1...4) { self.addWorkload() }
         }
-        for index in 0..<self.generator.int(in: 1...2) {
-            let whole = self.generator.once(in: 2)
-            let seed = self.generator.next()
-            self.replicas.append(SimulatedReplica(seed: seed, seesWhole: whole))
-            self.after(0...500, .restart(index))
-        }
-        self.after(500...1000, .elect)
-        self.after(1000...5000, .disturb)
-        self.queue.schedule(.heal, atMillis: self.options.chaosMillis)
-        self.spreadChanges()
     }
 
     /// Random hardware for a node. If pods claim devices, half of the nodes have a DRA driver instead of a device

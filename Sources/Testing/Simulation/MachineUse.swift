@@ -10,6 +10,7 @@ struct MachineUse {
         /// The pods for which the buyer has announced such machines.
         let pods: [PodKey]
         let isReplacementOrSpare: Bool
+        let purpose: Census.PurchasePurpose
     }
 
     private var orders: [String: Order] = [:]
@@ -36,9 +37,12 @@ struct MachineUse {
                 millis: min(now, published.atMillis - replica.clockOffset),
                 knownPods: Set(published.snapshot.pods.map(\.key)),
                 pods: purchases.filter { $0.group == claim.group }.flatMap(\.pods),
-                isReplacementOrSpare: claim.replaces != nil || purchases.contains(where: \.isForSpares))
+                isReplacementOrSpare: claim.replaces != nil || purchases.contains(where: \.isForSpares),
+                purpose: Census.PurchasePurpose(claim, among: purchases))
         }
     }
+
+    func purpose(of token: String) -> Census.PurchasePurpose? { self.orders[token]?.purpose }
 
     mutating func note(_ change: SimulatedStore.Change, atMillis now: Int64) {
         if case .podGone = change { self.lastPodEndMillis = now }

@@ -17,6 +17,10 @@ struct SimulatedReplica {
     var lastDelivery = Array(repeating: Int64(0), count: 7)
     /// The `kindIndex` of the watch that delivers nothing.
     var failingWatch: Int?
+    var slowWatch: ChaosWorld.SlowWatch?
+    var polls: ChaosWorld.Polls = ChaosWorld.Polls()
+    /// The GPUs that the quota has left, as last delivered.
+    var quotaRoom: Int64?
     var wakeAtMillis: Int64?
     var isAnalyzing = false
     /// When the last pause between two analyses ends.
@@ -54,6 +58,7 @@ struct SimulatedReplica {
 
     mutating func forgetActions() {
         self.isAnalyzing = false
+        self.polls = ChaosWorld.Polls()
         self.committed = [:]
         self.evicted = [:]
         self.calls = [:]

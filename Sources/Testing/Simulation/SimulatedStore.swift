@@ -199,7 +199,7 @@ struct SimulatedStore {
     // MARK: Writes of schedulers
 
     /// The patch that pins the pod and removes its gate.
-    mutating func release(_ target: PodTarget, to node: NodeName) -> ActionResult {
+    mutating func release(_ target: PodTarget, to node: NodeName, loanEnd: Int64? = nil) -> ActionResult {
         guard let pod = self.pods[target.key] else { return .notFound }
         guard pod.observed.uid == target.uid, pod.observed.version == target.version, pod.observed.mechanism == .gate,
             !pod.state.isTerminating
@@ -208,12 +208,15 @@ struct SimulatedStore {
             pod.observed.mechanism = .scheduler
             pod.observed.pinnedNode = node
             pod.observed.isPinnedByUs = true
+            pod.observed.state.runTime.borrowedUntilSeconds = loanEnd
             pod.isPlacedByBerth = true
         }
         return .succeeded
     }
 
-    mutating func bind(_ key: PodKey, uid: String, to node: NodeName, isPlacedByBerth: Bool) -> ActionResult {
+    mutating func bind(
+        _ key: PodKey, uid: String, to node: NodeName, isPlacedByBerth: Bool, loanEnd: Int64? = nil
+    ) -> ActionResult {
         guard let pod = self.pods[key] else { return .notFound }
         guard pod.observed.uid == uid, !pod.state.isTerminating, pod.observed.mechanism != .gate else {
             return .conflict
@@ -222,6 +225,7 @@ struct SimulatedStore {
         self.update(key) { pod in
             pod.observed.state.schedulingPhase = .bound(node)
             pod.observed.state.nominatedNode = nil
+            if let loanEnd { pod.observed.state.runTime.borrowedUntilSeconds = loanEnd }
             if isPlacedByBerth { pod.isPlacedByBerth = true }
         }
         return .succeeded

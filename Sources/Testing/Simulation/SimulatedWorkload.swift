@@ -51,6 +51,8 @@ struct SimulatedWorkload {
     var runSeconds: Int64?
     /// Whether `runSeconds` is a limit that Berth can read.
     var statesRunTime = false
+    /// The run time that the pods state, whatever their real one is.
+    var estimateSeconds: Int64?
     var consentsToStop = false
 
     var group: PodGroupKey? { self.minMember.map { _ in PodGroupKey(namespace: "ml", name: self.name) } }
@@ -117,6 +119,7 @@ struct SimulatedWorkload {
         pod.stopCost = self.stopCost
         pod.runTime = RunTime(
             limitSeconds: self.statesRunTime ? self.runSeconds : nil, isService: self.runSeconds == nil)
+        if let estimateSeconds { (pod.runTime.estimateSeconds, pod.runTime.isService) = (estimateSeconds, false) }
         pod.jobRetries = self.job?.retries(of: self.name)
         if self.needsPort { pod.constraints.hostPorts = [Self.port] }
         if !self.nodeSelector.isEmpty { pod.constraints.nodeSelector = self.nodeSelector }

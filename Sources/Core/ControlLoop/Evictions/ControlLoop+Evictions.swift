@@ -1,7 +1,9 @@
-import SchedulingModel
+package import SchedulingModel
 
 /// Carries out the steps of `Evictions`, and tells it whether the parts still want an eviction.
 extension ControlLoop {
+    package func cause(of reason: EvictionReason) -> EvictionCause { self.view.cause(of: reason) }
+
     var grounds: EvictionGrounds {
         EvictionGrounds(view: self.view, holds: self.holds, moves: self.moves, evictions: self.evictions)
     }

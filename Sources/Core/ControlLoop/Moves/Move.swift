@@ -1,4 +1,4 @@
-import SchedulingModel
+package import SchedulingModel
 
 /// Running pods that a method proposes to stop, and the places of their successors.
 struct Move: Sendable {
@@ -12,4 +12,12 @@ struct Move: Sendable {
     var room: GangMove?
 
     var pods: [PodKey] { self.places.map(\.pod) + self.unplaced }
+}
+
+/// The record of a move that the loop has begun.
+package struct BegunMove: Sendable {
+    package let purpose: MovePurpose
+    package let pods: [PodKey]
+    /// The nodes that are given up afterwards.
+    package let nodes: [NodeName]
 }

@@ -108,7 +108,9 @@ extension ControlLoop {
         case .keep(let node): self.keep(node)
         case .beginEmptying(let node): self.scaleDowns.empty(node, Emptying())
         case .cancelEmptying(let node): self.perform(self.moves.cancel(on: node, &self.scaleDowns, self.view))
-        case .move(let move): self.perform(self.moves.begin(move, &self.holds, &self.scaleDowns, self.view))
+        case .move(let move):
+            self.outbox.record(move)
+            self.perform(self.moves.begin(move, &self.holds, &self.scaleDowns, self.view))
         case .postponeNotices: self.perform(self.interruptions.postpone(self.view))
         case .answer(let answers): self.perform(self.interruptions.answer(answers, self.view))
         case .moveGang(let gang): self.perform(self.interruptions.move(gang, self.view))
