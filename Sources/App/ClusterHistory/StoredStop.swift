@@ -21,7 +21,7 @@ struct StoredStop: Codable, Hashable, Sendable {
         let cost = pod.stopCost
         guard cost.cause != .unstated else { return nil }
         self.kind = Self.kinds[cost.kind] ?? ""
-        self.checkpointSeconds = cost.checkpointSeconds.map { Int32(clamping: $0) }
+        self.checkpointSeconds = cost.checkpointSeconds.map { Int32(clamping: $0) } ?? cost.relaunchCheckpointSeconds
         (self.hasLocalData, self.hasConsent) = (cost.hasLocalData, cost.hasConsent)
         (self.refusesDisruption, self.isProtected) = (pod.refusesDisruption, pod.isProtected)
         (self.service, self.isSafeToEvict) = (pod.replica?.service.name, pod.replica?.isSafeToEvict)
@@ -39,6 +39,7 @@ struct StoredStop: Codable, Hashable, Sendable {
     func apply(to pod: inout PodState) {
         var cost = StopCost(self.cause)
         (cost.hasLocalData, cost.hasConsent) = (self.hasLocalData, self.hasConsent)
+        if cost.kind == .ends, self.hasConsent { cost.relaunchCheckpointSeconds = self.checkpointSeconds }
         pod.stopCost = cost
         pod.refusesDisruption = self.refusesDisruption
         pod.isProtected = self.isProtected

@@ -24,7 +24,7 @@ extension PlanReport {
     private var unpreparedWork: [Unprepared] {
         let placed = Dictionary(self.plan.assignments.map { ($0.pod, $0.node) }) { $1 }
         var (singles, gangs) = ([Unprepared](), [PodGroupKey: Unprepared]())
-        for pod in self.snapshot.pods where !pod.isTerminating {
+        for pod in self.snapshot.pods where !pod.isTerminating && !pod.stopCost.isRelaunched {
             guard (pod.stopCost.sharedCause?.kind ?? .serves) >= .repeats || pod.stopCost.kind >= .repeats else {
                 continue
             }

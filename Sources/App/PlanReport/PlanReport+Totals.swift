@@ -18,7 +18,9 @@ extension PlanReport {
             let pods: [PodState] = all.contains(where: \.usesDevices) ? all.filter(\.usesDevices) : all
             let stated: [Int64] = pods.compactMap(\.runTime.statedSeconds)
             guard stated.count == pods.count, let seconds = stated.max() else { return nil }
-            let isAtRisk: Bool = seconds > Self.shortSeconds && pods.contains { $0.stopCost.kind >= .repeats }
+            let isAtRisk: Bool =
+                seconds > Self.shortSeconds
+                && pods.contains { $0.stopCost.kind >= .repeats && !$0.stopCost.isRelaunched }
             let highest: Int64? = isAtRisk ? purchase.onDemandPricePerHourMicroUSD : nil
             least += Double(purchase.pricePerHourMicroUSD) * Double(seconds) / 3600
             most += Double(max(highest ?? 0, purchase.pricePerHourMicroUSD)) * Double(seconds) / 3600

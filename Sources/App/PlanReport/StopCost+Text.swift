@@ -68,9 +68,20 @@ extension StopCost {
 extension AlignedColumns {
     mutating func add(_ cost: StopCost) {
         guard cost.cause != .unstated else { return }
+        if cost.isRelaunched {
+            self.add("stop", "is left to its launcher, so it may run on spot, and is never moved")
+            return self.add(
+                "because", "it has berth.dev/checkpoint-every and \(StopCost.consentKey), and gets no successor")
+        }
         self.add("stop", cost.kind.text)
         self.add("because", cost.causeText)
         if let advice = cost.advice { self.add("change", advice) }
+        if cost.cause == cost.ownCause, [.noController, .noRetries].contains(cost.cause) {
+            self.add(
+                "or",
+                "if a launcher such as Airflow retries it, annotate it with \(StopCost.checkpointLine) and \(StopCost.consentKey): \"true\""
+            )
+        }
         if cost.peerLoss == .failsOwner {
             self.add("peers", "fail the job if a node is lost without a notice, so it avoids spot")
             self.add("change", "use restartPolicy: OnFailure with a higher backoffLimit")

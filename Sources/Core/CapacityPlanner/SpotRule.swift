@@ -6,7 +6,7 @@ package import SchedulingModel
 /// |---|---|
 /// | ends | unless it states a short run time |
 /// | repeats | once its lost runs have cost more than such a run saves, or if its stated run time would cost more there |
-/// | resumes | if the time between its checkpoints would cost more there |
+/// | resumes, or is relaunched | if the time between its checkpoints would cost more there |
 /// | serves | with one replica, while the market reclaims machines |
 ///
 /// No work does if no pool could ever buy it on demand, for example because it selects spot. Capacity reservations do
@@ -79,7 +79,7 @@ package final class SpotRule {
     ///
     /// - Parameter isOnSpot: Whether it runs there already, so that it saves only the work that it would repeat.
     package func savingWithCheckpoints(of pods: [PodState], isOnSpot: Bool) -> Int64 {
-        guard pods.contains(where: { $0.stopCost.kind >= .repeats }) else { return 0 }
+        guard pods.contains(where: { $0.stopCost.kind >= .repeats && !$0.stopCost.isRelaunched }) else { return 0 }
         let offers = self.offers(for: pods)
         let stopHours = self.interruptions.lostWorkHours + self.interruptions.restartHours
         guard let present = offers.filter({ $0.isSpot == isOnSpot }).map({ Self.cost(of: pods, on: $0) }).min(),
@@ -149,7 +149,8 @@ package final class SpotRule {
 
     /// The longest time for which the pod is known to save nothing.
     private static func unsavedSeconds(of pod: PodState) -> Int64 {
-        (pod.stopCost.kind >= .repeats ? pod.runTime.statedSeconds : pod.stopCost.checkpointSeconds) ?? 0
+        if let seconds = pod.stopCost.relaunchCheckpointSeconds { return Int64(seconds) }
+        return (pod.stopCost.kind >= .repeats ? pod.runTime.statedSeconds : pod.stopCost.checkpointSeconds) ?? 0
     }
 
     /// The expected cost of one useful hour. Work that expects *x* interruptions between two saves takes (eˣ − 1) / *x*

@@ -62,7 +62,8 @@ extension Controller {
     private func noteSuccess(_ action: Action) {
         switch action.kind {
         case .release(let target, let assignment), .bind(let target, let assignment):
-            if let pod = self.loop.pod(target.key)?.state, pod.stopCost.kind == .ends, pod.usesDevices,
+            if let pod = self.loop.pod(target.key)?.state, pod.stopCost.kind == .ends, !pod.stopCost.isRelaunched,
+                pod.usesDevices,
                 self.loop.read({ $0.isSpot(assignment.node) })
             {
                 self.reporting.events.append(ClusterEvent(endingOnSpot: target, pod.stopCost, assignment.node))

@@ -119,13 +119,19 @@ package struct StopCost: Hashable, Sendable {
 
     package var suspension: Suspension = .never
 
+    /// Set if the pod gets no successor, but says that a launcher outside the cluster starts it again: the time between its
+    /// checkpoints. Berth believes that for spot, and for nothing else.
+    package var relaunchCheckpointSeconds: Int32?
+
     package init(_ cause: Cause) { self.ownCause = cause }
 
     package var cause: Cause { self.peerLoss == .goesOn ? self.ownCause : self.sharedCause ?? self.ownCause }
     package var kind: Kind { self.cause.kind }
 
     /// Whether the work ends if a node disappears without a notice, as a spot machine may.
-    package var endsWithNode: Bool { self.kind == .ends || self.peerLoss == .failsOwner }
+    package var endsWithNode: Bool { self.kind == .ends && !self.isRelaunched || self.peerLoss == .failsOwner }
+
+    package var isRelaunched: Bool { self.relaunchCheckpointSeconds != nil }
 
     package var checkpointSeconds: Int64? {
         if case .checkpoints(let seconds) = self.ownCause { Int64(seconds) } else { nil }
