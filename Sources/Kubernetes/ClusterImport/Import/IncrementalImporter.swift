@@ -110,6 +110,7 @@ public final class IncrementalImporter {
         for object in removed {
             guard let key = ObjectKey(object) else { continue }
             if key.kind == .pod { self.removedUIDs[PodKey(namespace: key.namespace, name: key.name)] = object.uid }
+            if key.kind == .pod { self.countFailure(of: object, key, isGone: true) }
             self.put(nil, key, &changes)
         }
         for object in changed {
@@ -308,6 +309,7 @@ public final class IncrementalImporter {
 
     private func putPod(_ object: ManifestObject?, _ key: ObjectKey) {
         let pod = self.pod(PodKey(namespace: key.namespace, name: key.name))
+        if let object { self.countFailure(of: object, key, isGone: false) }
         let before = pod.object == nil ? nil : pod.wire
         let isNewOrGone = pod.object == nil || object == nil
         pod.object = object
@@ -320,6 +322,11 @@ public final class IncrementalImporter {
             self.notePod(at: pod.key, replacing: before, by: pod.wire)
             self.podsByDaemonSet.move(key.name, from: before?.daemonSet, to: pod.wire?.daemonSet)
         }
+    }
+
+    private func countFailure(of pod: ManifestObject, _ key: ObjectKey, isGone: Bool) {
+        self.objects.countFailure(of: pod, replacing: self.pods[key.namespace]?[key.name]?.object, isGone: isGone)
+            .forEach(self.markDependentsStale)
     }
 
     /// The pod as it exists in the cluster; nil for a pod that its controller has yet to create.

@@ -93,6 +93,10 @@ final class ObjectDirectory {
         self.entries[kind]?[namespace]?[name]?.read()
     }
 
+    func storedObject(_ kind: ObjectKind, _ namespace: String, _ name: String) -> ManifestObject? {
+        self.entries[kind]?[namespace]?[name]?.object
+    }
+
     func traits(of workload: ObjectKey) -> WorkloadTraits? {
         self.note(WorkloadTraits.dependency(workload))
         return self.entries[workload.kind]?[workload.namespace]?[workload.name]?.traits(as: workload.kind)
@@ -282,6 +286,15 @@ final class ObjectDirectory {
         }
         return changed
             + self.jobs.update(key, self) + self.runTimes.put(object, key) + self.updateComputeDomains(key)
+    }
+
+    /// Counts a pod that has failed before its Job has.
+    ///
+    /// - Parameter old: The pod's last version.
+    /// - Returns: The dependencies that changed.
+    func countFailure(of pod: ManifestObject, replacing old: ManifestObject?, isGone: Bool) -> [Dependency] {
+        guard let job = UncountedFailures.job(ofStopped: pod, isGone: isGone) else { return [] }
+        return self.jobs.note(pod, of: job, isGone: isGone, wasTracked: old?.isTrackedByJob == true, self)
     }
 
     private func updateComputeDomains(_ key: ObjectKey) -> [Dependency] {

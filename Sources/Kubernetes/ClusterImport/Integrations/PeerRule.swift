@@ -10,7 +10,7 @@ enum PeerAnswer: Equatable {
     case goesOn
     /// The member's containers exit. Its owner fails once that has happened so often to all its present pods together.
     case exits(limit: Int)
-    /// The member's pod fails, and uses one of these retries. Its eviction would use none.
+    /// The member's pod fails, and its owner allows only so many such failures. It allows more evictions.
     case failsUnlessEvicted(retries: Int)
 
     private static let rules: [PeerRule] = Integration.all.compactMap(\.peers)
@@ -31,7 +31,10 @@ extension StopCost.PeerLoss {
     init(among members: [TrackedPod], mayBeShards: @autoclosure () -> Bool) {
         self = .restarts
         for pods in Dictionary(grouping: members, by: \.state?.controllerName).values {
-            if case .failsUnlessEvicted(let retries)? = pods[0].peerAnswer, self == .restarts, members.count > 1,
+            let exitsLeft: [Int] = pods.compactMap {
+                if case .failsUnlessEvicted(let left)? = $0.peerAnswer { left } else { nil }
+            }
+            if let retries = exitsLeft.min(), self == .restarts, members.count > 1,
                 retries < 2 * pods.count - 1, pods[0].state?.stopCost.ownCause.kind == .resumes || !mayBeShards()
             {
                 self = .spendsLastRestarts

@@ -77,7 +77,8 @@ extension KeptMembers {
 
     private static let metadata = Self.only([
         "name": .everything, "namespace": .everything, "uid": .everything, "creationTimestamp": .everything,
-        "deletionTimestamp": .everything, "labels": Self.labels, "ownerReferences": Self.owners,
+        "deletionTimestamp": .everything, "finalizers": .shared(16, .everything), "labels": Self.labels,
+        "ownerReferences": Self.owners,
         "annotations": Self.annotations,
     ])
 
@@ -139,7 +140,7 @@ extension KeptMembers {
                 by: "type",
                 [
                     ManifestObject.placedCondition, ManifestObject.workingCondition, "PodResizePending", "PodScheduled",
-                    "Ready",
+                    "Ready", "DisruptionTarget",
                 ],
                 .whole("type", "status", "reason", "lastTransitionTime"), whole: [ManifestObject.gangHealthyCondition],
                 wholeBy: (

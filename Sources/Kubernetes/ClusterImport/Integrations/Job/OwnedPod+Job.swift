@@ -46,7 +46,7 @@ extension OwnedPod {
     var peersInJob: PeerAnswer? {
         guard let retries = self.jobRetries else { return nil }
         guard self.pod.spec.neverRestarts == false else {
-            return self.jobRules?.retriesOnlyForCrashes.map(PeerAnswer.failsUnlessEvicted)
+            return self.jobRules?.peerExitsLeft(for: self.pod).map(PeerAnswer.failsUnlessEvicted)
         }
         let limit: Int? = if let rules = self.jobRules { rules.containerRestartLimit } else { retries.evictionsLeft }
         return limit.map(PeerAnswer.exits)
