@@ -7,8 +7,11 @@ import Testing
 struct FailedJobTests {
     @Test("the node of a failed Job is kept although the rest seems complete")
     func keepsNode() {
+        let owner = OwnerKey(namespace: "ml", name: "JobSet/set")
         func observed(_ state: PodState, version: UInt64 = 1) -> ObservedPod {
-            ObservedPod(state: state, uid: state.key.name, version: version, mechanism: .binding)
+            var pod = ObservedPod(state: state, uid: state.key.name, version: version, mechanism: .binding)
+            pod.owner = state.group == nil ? nil : owner
+            return pod
         }
         var set = PodGroup(key: PodGroupKey(namespace: "ml", name: "set"), minMember: 2)
         set.hasSeparateJobs = true
@@ -19,7 +22,8 @@ struct FailedJobTests {
         var world = CapacityWorld(
             nodes: ["a", "b"].map { .gpu($0, count: 8) }, pods: members + [observed(.gpu("newer", count: 1))],
             groups: [set] + jobs, pool: CapacityWorld.pool(maxNodes: 0))
-        world.loop.receive(lostPods: [members[0].state.key: "set"], endedOwners: [], atMillis: 0)
+        let state = OwnerState(uid: "set", wantedPods: nil)
+        world.loop.receive(OwnerUpdate([owner: state], podEnds: [members[0].state.key: .lost]), atMillis: 0)
         world.events =
             [
                 .podRemoved(members[0].state.key, uid: "a"), .groupChanged(PodGroup(key: set.key, minMember: 1)),

@@ -16,14 +16,22 @@ struct ServiceTurnTests {
         }
         pod.state.replica = Replica(
             service: ServiceKey(namespace: "ml", name: "chat"), isReady: isReady, isSafeToEvict: isSafe)
+        pod.owner = Self.owner
         return pod
     }
 
+    private static let owner = OwnerKey(namespace: "ml", name: "chat")
+
     /// The replicas on `m1` would fit on `m2`.
-    private static func consolidation(_ replicas: [ObservedPod], budget: Int? = nil) -> CapacityWorld {
+    private static func consolidation(
+        _ replicas: [ObservedPod], budget: Int? = nil, wanted: Int? = nil
+    ) -> CapacityWorld {
         var world = CapacityWorld.bought(
             2, pods: replicas + [Moves.pod("fixed", 0, on: "m2") { $0.refusesDisruption = true }])
         if let budget { world.apply(Self.budget(budget)) }
+        if let wanted {
+            world.loop.receive(OwnerUpdate([Self.owner: OwnerState(uid: "u", wantedPods: wanted)]), atMillis: 0)
+        }
         Moves.settle(&world)
         return world
     }
@@ -123,7 +131,8 @@ struct ServiceTurnTests {
     @Test("a move goes on after its service has scaled in")
     func scaleIn() {
         let extra = Self.replica("x", on: "m2")
-        var world = Self.consolidation(["a", "b"].map { Self.replica($0, on: "m1") } + [extra])
+        var world = Self.consolidation(["a", "b"].map { Self.replica($0, on: "m1") } + [extra], wanted: 3)
+        world.loop.receive(OwnerUpdate([Self.owner: OwnerState(uid: "u", wantedPods: 2)]), atMillis: 0)
         world.apply(.podRemoved(extra.state.key, uid: extra.uid))
         Self.expectTurns(["a", "b"], to: "m2", in: &world)
     }

@@ -145,56 +145,15 @@ struct StuckPodTests {
         if evictionsLeft == 0 { #expect(Self.pending(loop, "t-0")?.fix == .raiseBackoffLimit(job: "ml/train")) }
     }
 
-    @Test("a Job's last retry is not used until the Job can have counted a pod that has ended", arguments: [0, 1])
-    func uncountedLoss(evictionsLeftAfterwards left: Int) {
-        var (loop, stuck) = Self.leaderAfterEndOfPeer(evictionsLeft: 1)
-        #expect(Self.evictions(&loop, untilMillis: 32_000) == [])
-        (stuck.version, stuck.state.jobRetries) = (2, JobRetries(job: "train", evictionsLeft: left))
-        _ = loop.drive(.podChanged(stuck), atMillis: 32_000)
-        #expect(Self.evictions(&loop, untilMillis: 45_000) == (left == 0 ? [] : ["t-0 pinnedWithoutRoom(n2)"]))
-    }
-
-    @Test("the end of a pod delays no eviction if the Job has retries for both")
-    func harmlessLoss() {
-        var loop = Self.leaderAfterEndOfPeer(evictionsLeft: 2).loop
-        #expect(Self.evictions(&loop, untilMillis: 32_000) == ["t-0 pinnedWithoutRoom(n2)"])
-    }
-
-    @Test("an eviction is put off while pods keep ending, and takes place afterwards")
-    func repeatedLosses() {
-        var (loop, stuck) = Self.leaderAfterEndOfPeer(evictionsLeft: 1)
-        var wasGivenUp: Bool = false
-        for time in stride(from: Int64(35_000), through: 100_000, by: 5000) {
-            #expect(Self.evictions(&loop, untilMillis: time) == [])
-            if !loop.isActing(on: stuck.state.key) { wasGivenUp = true }
-            let peer = Self.pod("t-\(time)", bound: "n1", group: nil, isRecreated: true, evictionsLeft: 1)
-            #expect(
-                loop.drive([.podChanged(peer), .podRemoved(peer.state.key, uid: peer.uid)], atMillis: time).isEmpty)
-        }
-        #expect(wasGivenUp, "plans must not count the pod as leaving for all that time")
-        #expect(Self.evictions(&loop, untilMillis: 150_000) == ["t-0 pinnedWithoutRoom(n2)"])
-    }
-
-    @Test("a failed eviction is not repeated while an ended pod may have used its retry")
-    func uncountedLossBeforeRetry() throws {
-        let stuck = Self.pod("t-0", pinned: "n2", group: nil, isRecreated: true, evictionsLeft: 1)
-        let peer = Self.pod("t-1", bound: "n1", group: nil, isRecreated: true, evictionsLeft: 1)
-        var loop = Self.leader([stuck, peer, Self.rival])
+    @Test("a failed eviction is repeated only if the Job still has a retry", arguments: [0, 1])
+    func lossBeforeRetry(evictionsLeft: Int) throws {
+        var stuck = Self.pod("t-0", pinned: "n2", group: nil, isRecreated: true, evictionsLeft: 1)
+        var loop = Self.leader([stuck, Self.rival])
         var calls: [Action] = []
         while let next = loop.nextDeadlineMillis, next <= 32_000 { calls += loop.drive(.tick, atMillis: next) }
         let failure = Event.finished(try #require(calls.last).id, .unavailable)
-        #expect(loop.drive([.podRemoved(peer.state.key, uid: peer.uid), failure], atMillis: 32_000).isEmpty)
-        #expect(Self.evictions(&loop, untilMillis: 40_000) == [])
-        #expect(Self.evictions(&loop, untilMillis: 70_000) == ["t-0 pinnedWithoutRoom(n2)"])
-    }
-
-    /// One pod of a Job ends a second before the other's eviction is due.
-    private static func leaderAfterEndOfPeer(evictionsLeft: Int) -> (loop: ControlLoop, stuck: ObservedPod) {
-        let stuck = Self.pod("t-0", pinned: "n2", group: nil, isRecreated: true, evictionsLeft: evictionsLeft)
-        let peer = Self.pod("t-1", bound: "n1", group: nil, isRecreated: true, evictionsLeft: evictionsLeft)
-        var loop = Self.leader([stuck, peer, Self.rival])
-        #expect(Self.evictions(&loop, untilMillis: 29_000) == [])
-        _ = loop.drive(.podRemoved(peer.state.key, uid: peer.uid), atMillis: 29_000)
-        return (loop, stuck)
+        (stuck.version, stuck.state.jobRetries) = (2, JobRetries(job: "train", evictionsLeft: evictionsLeft))
+        #expect(loop.drive([.podChanged(stuck), failure], atMillis: 32_000).isEmpty)
+        #expect(Self.evictions(&loop, untilMillis: 70_000).count == evictionsLeft)
     }
 }

@@ -21,7 +21,9 @@ struct OperatorRecording: LoopWorld {
     private var rest: ArraySlice<(millis: Int64, isGone: Bool, object: ManifestObject)> = []
 
     /// Begins to lead at this second of the recording.
-    init(_ name: String, at second: Int64, guarantee: Int? = nil, gatesLauncher: Bool = false) throws {
+    init(
+        _ name: String, at second: Int64, guarantee: Int? = nil, gatesLauncher: Bool = false, leads: Bool = true
+    ) throws {
         for line in try Self.lines(of: name) {
             var event = try #require(JSONTree(parsing: String(line)))
             if gatesLauncher, event[path: ["object", "kind"]] == "Pod", line.contains(#"job-role":"launcher"#) {
@@ -49,7 +51,9 @@ struct OperatorRecording: LoopWorld {
                 "{apiVersion: v1, kind: Node, metadata: {name: cpu}, status: {allocatable: {cpu: 96, memory: 1Ti, pods: 110}}}"
             present["cpu"] = ManifestReader.read(node, file: name).objects.first
         }
-        self.events = self.observer.observe(.init(objects: Array(present.values))) + [.leadershipGained]
+        let all = ClusterCache.Changes(objects: Array(present.values))
+        self.events = self.observer.observe(all) + (leads ? [.leadershipGained] : [])
+        self.loop.receive(self.observer.ownerChanges(all).update, atMillis: self.nowMillis)
         self.settle()
     }
 
@@ -78,7 +82,7 @@ struct OperatorRecording: LoopWorld {
             let changes = ClusterCache.Changes(objects: isGone ? [] : [object], removed: isGone ? [object] : [])
             self.events = self.observer.observe(changes)
             let owners = self.observer.ownerChanges(changes)
-            self.loop.receive(lostPods: owners.lostPods, endedOwners: owners.endedOwners, atMillis: self.nowMillis)
+            self.loop.receive(owners.update, atMillis: self.nowMillis)
             self.settle()
         }
         self.pass(untilMillis: second * 1000)

@@ -21,6 +21,36 @@ struct OperatorRecordingTests {
     }
 
     @Test(
+        "newer work waits however long the owner takes",
+        arguments: [
+            ("slow-jobset", 870, 1190), ("slow-lws", 905, 1200), ("again-ignore", 358, 970),
+            ("contest-lws-overlap", 770, 830),
+        ])
+    func slowOwners(name: String, first: Int, last: Int) throws {
+        var world = try OperatorRecording(name, at: Int64(first))
+        world.play(until: Int64(last))
+        #expect(
+            world.placed.allSatisfy { $0.namespace == name }
+                && world.loop.podUIDs.keys.contains { $0.namespace != name })
+    }
+
+    @Test("a replica that saw the crash before it led gives the gang its nodes")
+    func withoutLeader() throws {
+        var world = try OperatorRecording("leaderless-job", at: 60, leads: false)
+        world.play(until: 108)
+        world.events = [.leadershipGained]
+        world.settle()
+        world.pass(untilMillis: 120_000)
+        #expect(world.placed.map(\.namespace) == Array(repeating: "leaderless-job", count: 4))
+    }
+
+    @Test("a failure that the Job's status does not show has used the last retry")
+    func lateStatus() throws {
+        #expect(try OperatorRecording("race-tasks", at: 160).costs.map(\.cause.hasNoSuccessor) == [false, false])
+        #expect(try OperatorRecording("race-tasks", at: 175).costs.map(\.cause) == [.noRetries])
+    }
+
+    @Test(
         "of two jobs with several Jobs, one starts whole",
         arguments: [("pair-slices", 145, 170, 4), ("pair-deepspeed", 150, 162, 4)])
     func pairs(name: String, first: Int, last: Int, podCount: Int) throws {
@@ -33,7 +63,7 @@ struct OperatorRecordingTests {
         "all ranks get the notice, and go together if their restarts would fail the job",
         arguments: [
             ("spot-trainjob", 75, 4), ("spot-pytorch-limit", 76, 4), ("spot-pytorch-exitcode", 72, 4),
-            ("spot-deepspeed", 290, 1),
+            ("spot-deepspeed", 290, 1), ("spot-both", 280, 4), ("spot-failfast", 316, 4),
         ])
     func interruptions(name: String, second: Int, evictedCount: Int) throws {
         var world = try OperatorRecording(name, at: Int64(second))

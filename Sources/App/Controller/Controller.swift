@@ -329,7 +329,7 @@ public actor Controller {
         self.noteKueue(changes)
         self.loop.use(quotaRoom: self.observer.quotaRoom.byNamespace)
         let owners = self.observer.ownerChanges(changes)
-        self.loop.receive(lostPods: owners.lostPods, endedOwners: owners.endedOwners, atMillis: self.nowMillis)
+        self.loop.receive(owners.update, atMillis: self.nowMillis)
         if self.loop.isLeader, !owners.succeededPods.isEmpty || !owners.completedOwners.isEmpty {
             let seconds = (self.loop.configuration.epochMillis + self.nowMillis) / 1000
             let warnings = self.reporting.earlyCompletions.take(owners, atSeconds: seconds) { self.loop.pod($0) != nil }

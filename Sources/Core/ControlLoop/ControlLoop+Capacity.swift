@@ -8,7 +8,7 @@ extension ControlLoop {
         guard self.isLeader, self.hasSynced else { return }
         if !self.isBlind, !self.scaleDowns.steps.isEmpty {
             self.perform(self.scaleDowns.step(self.taintWrites, self.view))
-            self.perform(self.moves.step(&self.scaleDowns, self.view))
+            self.perform(self.moves.step(&self.scaleDowns, self.holds, self.view))
         }
         if !self.interruptions.isIdle { self.perform(self.interruptions.step(self.view)) }
         self.stepEvictions(now)

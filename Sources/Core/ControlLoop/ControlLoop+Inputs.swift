@@ -45,19 +45,17 @@ extension ControlLoop {
     // MARK: Owners
 
     /// Takes what an import found about the owners of pods. Call it before the events of that import are applied.
-    ///
-    /// - Parameters:
-    ///   - lostPods: The pods that have failed or were deleted while their owners run, each with its owner's UID.
-    ///   - endedOwners: The UIDs of the owners that have ended, or were suspended or deleted.
-    package mutating func receive(lostPods: [PodKey: String], endedOwners: Set<String>, atMillis time: Int64) {
+    package mutating func receive(_ update: OwnerUpdate, atMillis time: Int64) {
         self.advanceClock(toMillis: time)
-        // Only the leader can tell a crash from its own eviction.
-        for (key, owner) in lostPods.sorted(by: { $0.key < $1.key }) where self.isLeader {
-            if let pod = self.pods[key], pod.state.group != nil {
-                self.holds.noteCrash(of: pod, owner: owner, self.view)
+        if self.cluster.owners.take(update), self.holds.awaitsOwners { self.outbox.requestCycle() }
+        for (key, end) in update.podEnds.sorted(by: { $0.key < $1.key }) {
+            guard let pod = self.pods[key] else { continue }
+            if end == .succeeded {
+                self.holds.cancelMove(of: pod.state, in: self.gangs.gang(of: pod.state))
+            } else if pod.state.group != nil {
+                self.holds.noteCrash(of: pod, mayBeOurs: !self.isLeader && end == .evicted, self.view)
             }
         }
-        if self.holds.noteEnd(ofOwners: endedOwners) { self.outbox.requestCycle() }
     }
 
     // MARK: Quotas

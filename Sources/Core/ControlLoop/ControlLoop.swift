@@ -10,7 +10,7 @@ public import SchedulingModel
 /// 3. Perform the returned actions and report each result with `.finished`.
 /// 4. Call `apply(.tick)` when `nextDeadlineMillis` has come.
 ///
-/// After a crash a new loop starts at step 1: everything that it needs is in the API objects.
+/// After a crash a new loop starts at step 1: it reads the API objects and the stored records.
 ///
 /// Plans treat a decision (`PodDecision`) as already carried out, until the watch shows its result or a new read shows
 /// that it did not happen. A lost reply never counts as a failure.

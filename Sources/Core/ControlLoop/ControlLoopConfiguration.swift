@@ -76,7 +76,7 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     public var consolidateMillis: Int64 = 600_000
     /// How long a pod that consolidation moved is not moved again. Savings are calculated over the same period.
     public var restMillis: Int64 = 4 * 3_600_000
-    /// The longest time that an emptied node is kept while the replacements of its evicted pods have no other node.
+    /// The longest time that an emptied node is kept for the successors of pods whose owner is unknown.
     public var returnMillis: Int64 = 120_000
     /// How long a node must stay empty after the watch shows its taint. Must be longer than a binding can take.
     public var settleMillis: Int64 = 10_000

@@ -56,6 +56,9 @@ package enum HoldMemoryObject {
         json["priority"] = .integer(Int64(successor.priority))
         json["mayPreempt"] = .boolean(successor.mayPreempt)
         json["owner"] = successor.owner.map(JSONTree.string)
+        json["ownerUID"] = successor.ownerUID.map(JSONTree.string)
+        json["pod"] = successor.movedPod.map(JSONTree.string)
+        json["from"] = successor.oldNode.map { .string($0.rawValue) }
         json["requests"] = .object(successor.requests.entries.map { .init($0.name.rawValue, .integer($0.amount)) })
         json["devices"] = .array(successor.deviceRequests.map(Self.json(ofDevices:)))
         return json
@@ -71,7 +74,8 @@ package enum HoldMemoryObject {
             StandIn(for: workload, because: cause), on: NodeName(node), endSeconds: end)
         successor.priority = Int32(clamping: json["priority"]?.integer ?? 0)
         successor.mayPreempt = json["mayPreempt"] == .boolean(true)
-        successor.owner = json["owner"]?.string
+        (successor.owner, successor.ownerUID) = (json["owner"]?.string, json["ownerUID"]?.string)
+        (successor.movedPod, successor.oldNode) = (json["pod"]?.string, json["from"]?.string.map { NodeName($0) })
         for member in json["requests"]?.members ?? [] {
             successor.requests[ResourceName(member.key)] = max(0, member.value.integer ?? 0)
         }

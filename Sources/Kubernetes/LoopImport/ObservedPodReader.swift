@@ -28,7 +28,8 @@ package struct ObservedPodReader {
         if let group = state.launchedGroup { pod.launcher = Self.launcher(object, of: group) }
         pod.graceSeconds = UInt16(clamping: object.value["spec"]?["terminationGracePeriodSeconds"]?.integer ?? 0)
         pod.followsMove = annotations?[PlacementMarks.followsMove] != nil
-        pod.wasEvicted = state.isTerminating && Self.hasEvictionCondition(object.value)
+        pod.wasEvicted = state.isTerminating && object.hasEvictionCondition
+        pod.owner = object.owner(ofPodWith: state)
         let answer = annotations?[Self.interruptionAnnotation] ?? annotations?[Self.formerInterruptionAnnotation]
         pod.restartsWithGang = answer?.string == InterruptionAnswer.move.rawValue
         pod.terminatesBySeconds = metadata?["deletionTimestamp"]?.string.flatMap(RFC3339.seconds)
@@ -148,10 +149,6 @@ package struct ObservedPodReader {
         case .gatedElsewhere, .foreignScheduler: true
         case .bound, .pending, .invalid: false
         }
-    }
-
-    package static func hasEvictionCondition(_ pod: JSONValue) -> Bool {
-        pod["status"]?["conditions"]?.elements.contains { $0["reason"]?.string == "EvictionByEvictionAPI" } ?? false
     }
 
     private static func hasController(_ pod: JSONValue) -> Bool {

@@ -13,6 +13,7 @@ struct ScriptedCluster: LoopWorld {
     private var nodes: [NodeName: NodeState] = [:]
     private var pods: [PodKey: ObservedPod] = [:]
     private var groups: [PodGroup] = []
+    private var owners: [OwnerKey: OwnerState] = [:]
     private var pools: [NodePool] = []
     private var claims: [String: LaunchClaim] = [:]
     private var machines: [ListedMachine] = []
@@ -104,13 +105,23 @@ struct ScriptedCluster: LoopWorld {
             self.events += self.groups.suffix(1).map(Event.groupChanged)
         case "pod": try self.readPod(&line)
         case "end": self.remove(PodKey(namespace: "ml", name: try line.name()))
-        case "crash":
+        case "crash", "succeed":
             self.settle()
             let key = PodKey(namespace: "ml", name: try line.name())
-            guard let gang = self.pods[key]?.state.group else { throw line.error("no member of a gang") }
-            self.loop.receive(lostPods: [key: gang.name], endedOwners: [], atMillis: self.now)
+            guard let owner = self.pods[key]?.owner else { throw line.error("unknown pod") }
+            if self.owners[owner] == nil { self.put(owner: owner.name, wanting: nil) }
+            self.loop.receive(
+                OwnerUpdate(podEnds: [key: line.verb == "crash" ? .lost : .succeeded]), atMillis: self.now)
             self.remove(key)
-        case "cancel": self.loop.receive(lostPods: [:], endedOwners: [try line.name()], atMillis: self.now)
+        case "owner": self.put(owner: try line.name(), wanting: try line.integer("wants"))
+        case "cancel": self.put(owner: try line.name(), wanting: 0)
+        case "delete":
+            guard var pod = self.pods[PodKey(namespace: "ml", name: try line.name())] else {
+                throw line.error("unknown pod")
+            }
+            (pod.state.isTerminating, pod.terminatesBySeconds) = (true, self.wallSeconds + Int64(pod.graceSeconds))
+            self.put(pod)
+        case "lead": self.events.append(.leadershipGained)
         case "quota": self.loop.use(quotaRoom: ["ml": [.nvidiaGPU: Int64(try line.integer("room") ?? 0)]])
         case "explain":
             self.settle()
@@ -180,6 +191,7 @@ struct ScriptedCluster: LoopWorld {
             pod.launcher = Launcher(of: PodGroupKey(namespace: "ml", name: gang), isFailing: line.flag("failing"))
         }
         pod.graceSeconds = UInt16(try line.integer("grace") ?? 0)
+        pod.owner = OwnerKey(namespace: "ml", name: state.group?.name ?? state.controller.name)
         pod.followsMove = line.flag("follows-move")
         pod.restartsWithGang = line.flag("restarts-with-gang")
         if let node = try line.value("pinned") {
@@ -221,10 +233,16 @@ struct ScriptedCluster: LoopWorld {
         let cluster = ObservedCluster(
             nodes: self.nodes.values.sorted { $0.name < $1.name }, pods: Array(self.pods.values), groups: self.groups,
             pools: self.pools, claims: Array(self.claims.values))
-        self.events = [.observed(cluster), .leadershipGained]
+        self.loop.receive(OwnerUpdate(self.owners), atMillis: self.now)
+        self.events = [.observed(cluster)] + (line.flag("standby") ? [] : [.leadershipGained])
     }
 
     // MARK: The API server and the cloud
+
+    private mutating func put(owner name: String, wanting count: Int?) {
+        self.owners[OwnerKey(namespace: "ml", name: name)] = OwnerState(uid: name, wantedPods: count)
+        self.loop.receive(OwnerUpdate(self.owners), atMillis: self.now)
+    }
 
     private mutating func put(_ node: NodeState) {
         self.nodes[node.name] = node

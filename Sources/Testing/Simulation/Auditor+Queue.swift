@@ -40,6 +40,7 @@ extension Auditor {
                 if pod.group != nil, let gang = held.workload.gang, Self.lacksOnlyExtraMembers(gang, in: placements) {
                     continue
                 }
+                if held.cause == .lostMember, Self.takesBack(pod, from: standIn, in: placements, policy) { continue }
                 if held.cause == .newNodes {
                     // What such pods of the same plan leave of the node is of no use to the purchase's work.
                     let passing: [PodState] = placements.plan.assignments.filter { $0.node == name }
@@ -51,6 +52,18 @@ extension Auditor {
                 self.report("\(target.key) takes the capacity of \(standIn.key) on \(node.name), at \(now)")
             }
         }
+    }
+
+    /// Whether the pod is within its guarantee, and the stand-in's team would be beyond its own with all that its gang keeps.
+    private static func takesBack(
+        _ pod: PodState, from standIn: PodState, in placements: PublishedPlan, _ policy: QueuePolicy
+    ) -> Bool {
+        let team: String = policy.owner(of: standIn)
+        let held: [PodState] = placements.snapshot.pods.filter {
+            $0.standIn == standIn.standIn || $0.node != nil && !$0.isTerminating && policy.owner(of: $0) == team
+        }
+        return team != policy.owner(of: pod) && Self.mayPassPurchase(pod, in: placements, policy)
+            && (!policy.guaranteesByModel.isEmpty || held.cardThousandths > 1000 * policy.guarantees[team, default: 0])
     }
 
     /// The node on which the action places its pod. A gated pod is first nominated to its node.
@@ -90,7 +103,10 @@ extension Auditor {
         }
         for held in decided.plan.reservations {
             guard let gang = held.standIn?.workload.gang, leader.view.groups[gang] == nil,
-                !leader.requests.watched.values.contains(where: { $0.group.key == gang })
+                !leader.requests.watched.values.contains(where: { $0.group.key == gang }),
+                !world.workloads.contains(where: {
+                    $0.group == gang && $0.job?.hasFailed == true && !$0.owner.isShownAsEnded
+                })
             else { continue }
             doubts.append("capacity is kept for gang \(gang), which is gone")
         }

@@ -30,7 +30,7 @@ extension ChaosWorld {
             for index in self.workloads.indices where self.workloads[index].owns(key) {
                 self.jobLoses(uid, of: index)
                 self.endPeers(of: key, in: self.workloads[index])
-                self.after(100...2000, .reconcile(index))
+                self.after(self.workloads[index].owner.delayMillis, .reconcile(index))
             }
         case .node(let node): if self.lacksDaemons(node) { self.after(200...4000, .runDaemons(node.name)) }
         case .nodeGone, .group, .groupGone, .budgets, .claim, .claimGone, .pools, .deviceClaim, .deviceClaimGone,
@@ -83,16 +83,17 @@ extension ChaosWorld {
         for ordinal in 0..<workload.podCount where self.store.pods[workload.podKey(ordinal)] == nil {
             guard ordinal == 0 || self.mayCreateFollowers(of: workload) else { return }
             self.workloads[index].createdSeconds = max(1, self.now / 1000)
+            self.nameNextPod(ordinal, of: index)
             var pod = self.workloads[index].pod(ordinal)
             guard self.quotaAdmits(pod, of: index) else { return }
-            pod.controllerName = workload.name
+            pod.controllerName = workload.name + (workload.owner.revision > 0 ? ".\(workload.owner.revision)" : "")
             if workload.isService {
                 pod.replica = Replica(
                     service: ServiceKey(namespace: pod.key.namespace, name: workload.name), isReady: false)
             }
             if self.store.guards[pod.key] == .twoBudgets { pod.labels[SimulatedStore.guardLabel] = "yes" }
             self.store.create(pod, mechanism: workload.mechanism, asksExtender: workload.asksExtender)
-            self.kueue?.annotate(self.store.pods[workload.podKey(ordinal)]?.observed, of: index)
+            self.kueue?.annotate(self.store.pods[pod.key]?.observed, of: index)
         }
     }
 }

@@ -23,23 +23,21 @@ extension ChaosWorld {
         for peer in peers { _ = self.store.delete(peer, uid: nil) }
     }
 
-    /// Tells the loop what the controller's import finds out about the owners of gangs.
+    /// Tells the loop what the controller's import finds out about owners and the ends of their pods.
     mutating func showLosses(among events: [Event], to index: Int, atMillis time: Int64) {
-        guard self.options.peersExit else { return }
-        var lost: [PodKey: String] = [:]
-        var ended: Set<String> = []
-        for (number, workload) in self.workloads.enumerated() {
-            guard let gang = workload.group else { continue }
-            guard !workload.isDeleted, workload.runSeconds == nil, self.kueue?.jobs[number]?.isAdmitted != false else {
-                ended.insert(workload.name)
-                self.replicas[index].crashes[gang]?.untilMillis = .min
-                continue
-            }
+        var update: OwnerUpdate = OwnerUpdate(self.ownerStates)
+        for (number, workload) in self.workloads.enumerated() where self.options.peersExit {
+            let mayCrash: Bool =
+                !workload.isDeleted && workload.runSeconds == nil && self.kueue?.jobs[number]?.isAdmitted != false
+                && workload.job?.isKnown != false
+            if let gang = workload.group, !mayCrash { self.replicas[index].crashes[gang]?.untilMillis = .min }
             for case .podRemoved(let key, let uid) in events where workload.owns(key) {
                 guard let pod = self.replicas[index].loop.pod(key), pod.uid == uid, pod.state.node != nil else {
                     continue
                 }
-                lost[key] = workload.name
+                update.podEnds[key] =
+                    self.store.evictedUIDs.contains(uid) ? .evicted : workload.runSeconds == nil ? .lost : .succeeded
+                guard let gang = workload.group, mayCrash else { continue }
                 self.replicas[index].crashes[gang, default: SeenCrash(untilMillis: time + 60_000)].members.append(
                     pod.state)
                 if self.replicas[index].loop.isActing(on: key) || workload.minMember != workload.podCount {
@@ -47,8 +45,8 @@ extension ChaosWorld {
                 }
             }
         }
-        guard self.options.brokenRule != .ignoresCrashes else { return }
-        self.replicas[index].loop.receive(lostPods: lost, endedOwners: ended, atMillis: time)
+        if self.options.brokenRule == .ignoresCrashes { update.podEnds = [:] }
+        self.replicas[index].loop.receive(update, atMillis: time)
     }
 
     /// Reports newer work that gets the node of a crashed gang for which nothing is kept. `checkStandIns` guards what is.
@@ -57,7 +55,11 @@ extension ChaosWorld {
         {
             let loop: ControlLoop = self.replicas[index].loop
             let pods: [PodState] = loop.placements?.snapshot.pods ?? []
-            let lost: Set<PodKey> = Set(crash.members.map(\.key))
+            // A successor may have a new name.
+            let successors: [PodKey] = self.replicas[index].view.pods.values.filter {
+                $0.state.group == gang && $0.state.creationSeconds > crash.members[0].creationSeconds
+            }.map(\.state.key)
+            let lost: Set<PodKey> = Set(crash.members.map(\.key) + successors)
             let hasReturned: Bool = lost.contains {
                 loop.isActing(on: $0) || loop.pod($0).map { $0.state.node != nil || $0.isPinnedByUs } == true
             }

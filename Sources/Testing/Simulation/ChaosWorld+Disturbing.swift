@@ -8,7 +8,7 @@ extension ChaosWorld {
         var disturbances: [(inout ChaosWorld) -> Void] = [
             { $0.addWorkload() }, { $0.addWorkload() }, { $0.deleteWorkload() }, { $0.deletePod() }, { $0.deletePod() },
             { $0.failNode() }, { $0.removeNode() }, { $0.replaceNode() }, { $0.shrinkNode() }, { $0.moveNode() },
-            { $0.relabelNode() }, { $0.failAnyWatch() },
+            { $0.relabelNode() }, { $0.failAnyWatch() }, { $0.changeService() },
             { $0.cordonNode() }, { $0.crashAny() }, { $0.loseLease() }, { $0.breakWatch() }, { $0.jumpClock() },
             { $0.turnCallsAway() }, { $0.restartServer() }, { $0.restartScheduler() }, { $0.writeStatus() },
             { $0.writeStatus() }, { $0.addRivals() }, { $0.addRivals() },
@@ -82,6 +82,7 @@ extension ChaosWorld {
         self.workloads.append(workload)
         self.submitToKueue(self.workloads.count - 1)
         if self.hasLateMembers { self.chooseLeaderFirst(self.workloads.count - 1) }
+        self.chooseOwner(of: self.workloads.count - 1)
         if let group = workload.podGroup { self.store.put(group) }
         if self.generator.once(in: 3) {
             self.store.minAvailable[workload.name] = self.generator.int(in: 0...podCount)
@@ -119,6 +120,8 @@ extension ChaosWorld {
     mutating func delete(_ index: Int) {
         self.workloads[index].isDeleted = true
         self.wakeKueue(for: index)
+        let hasFailed: Bool = self.workloads[index].job?.hasFailed == true
+        self.after(hasFailed ? self.workloads[index].owner.statusLagMillis : 0...1000, .owner(index, .showEnd))
         for ordinal in 0..<self.workloads[index].podCount {
             _ = self.store.delete(self.workloads[index].podKey(ordinal), uid: nil)
         }

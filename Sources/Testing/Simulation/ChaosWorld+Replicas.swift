@@ -49,6 +49,7 @@ extension ChaosWorld {
             }
             return self.show([refusal], to: index)
         }
+        if case .podGone(let key, _) = change { self.countFailure(of: key, for: index) }
         let before = self.replicas[index].view.devices
         self.replicas[index].view.take(change)
         if self.replicas[index].seesWhole, self.kueue == nil {

@@ -137,6 +137,7 @@ struct SimulatedStore {
         var observed = ObservedPod(
             state: state, uid: "u\(self.uidCount)", version: self.version, mechanism: mechanism)
         observed.asksExtender = asksExtender
+        observed.owner = state.labels["app"].map { OwnerKey(namespace: state.key.namespace, name: $0) }
         if state.replica != nil, state.usesDevices { observed.deletionCost = .unwritten }
         self.pods[state.key] = Pod(observed: observed)
         self.changes.append(.pod(observed))

@@ -1,7 +1,7 @@
 import ControlLoop
 import SchedulingModel
 
-/// A workload that keeps a number of equal pods, always with the same names.
+/// A workload that keeps a number of equal pods.
 struct SimulatedWorkload {
     /// A node label that the configuration of Berth's pools declares, but that real nodes lack.
     static let promisedLabel = "example.com/fast-network"
@@ -54,6 +54,7 @@ struct SimulatedWorkload {
     /// The run time that the pods state, whatever their real one is.
     var estimateSeconds: Int64?
     var consentsToStop = false
+    var owner: SimulatedOwner = SimulatedOwner()
 
     var group: PodGroupKey? { self.minMember.map { _ in PodGroupKey(namespace: "ml", name: self.name) } }
 
@@ -83,7 +84,11 @@ struct SimulatedWorkload {
         return gang
     }
 
-    func podKey(_ index: Int) -> PodKey { PodKey(namespace: "ml", name: "\(self.name)-\(index)") }
+    /// That of the ordinal's newest pod.
+    func podKey(_ index: Int) -> PodKey {
+        let count: Int = self.owner.renamesPods ? self.owner.podCounts[index] ?? 0 : 0
+        return PodKey(namespace: "ml", name: "\(self.name)-\(index)" + (count > 1 ? "-\(count)" : ""))
+    }
 
     func owns(_ pod: PodKey) -> Bool { pod.name.hasPrefix("\(self.name)-") }
 

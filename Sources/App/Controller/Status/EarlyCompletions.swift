@@ -44,7 +44,7 @@ struct EarlyCompletions {
     }
 
     private func cause(ofExitOf pod: ManifestObject, atSeconds now: Int64) -> String? {
-        if ObservedPodReader.hasEvictionCondition(pod.value) { return "its eviction" }
+        if pod.hasEvictionCondition { return "its eviction" }
         guard let notice = pod.value["metadata"]?["annotations"]?[PoolActionPerformer.checkpointAnnotation]?.string
         else { return nil }
         // The annotation stays if the eviction is called off.

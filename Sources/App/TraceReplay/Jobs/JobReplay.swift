@@ -391,6 +391,8 @@ package struct JobReplay: LoopReplay {
     private mutating func endJobs() {
         while let (seconds, job) = self.endings.last, seconds <= self.now {
             self.endings.removeLast()
+            let ends: [(PodKey, OwnerUpdate.PodEnd)] = self.attempts[job]?.pods.map { ($0.state.key, .succeeded) } ?? []
+            self.loop.receive(OwnerUpdate(podEnds: Dictionary(ends) { $1 }), atMillis: self.nowMillis)
             self.deletePods(of: job)
         }
     }

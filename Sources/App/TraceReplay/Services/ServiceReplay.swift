@@ -138,6 +138,9 @@ package struct ServiceReplay: LoopReplay {
     /// As a ReplicaSet does, deletes first the pods without a node, then those that are not ready, then by deletion cost,
     /// then those with the most replicas on their node, and then the newest.
     private mutating func resize(_ service: Int, to count: Int) {
+        let owner: OwnerKey = Self.owner(of: service)
+        self.loop.receive(
+            OwnerUpdate([owner: OwnerState(uid: owner.name, wantedPods: count)]), atMillis: self.nowMillis)
         let own = self.pods.values.filter { $0.service == service }.map(\.observed).sorted {
             $0.state.key > $1.state.key
         }
@@ -169,7 +172,11 @@ package struct ServiceReplay: LoopReplay {
         state.constraints.tolerations = self.cluster.tolerations
         self.pods[state.key] = Pod(
             service: service, observed: ObservedPod(state: state, uid: state.key.name, version: 0, mechanism: .binding))
-        self.update(state.key) { $0.deletionCost = .unwritten }
+        self.update(state.key) { ($0.deletionCost, $0.owner) = (.unwritten, Self.owner(of: service)) }
+    }
+
+    private static func owner(of service: Int) -> OwnerKey {
+        OwnerKey(namespace: "serving", name: "Deployment/service-\(JobCluster.padded(service))")
     }
 
     private mutating func start(_ pod: Pod, by assignment: Assignment) throws(JobReplayFault) {

@@ -52,10 +52,10 @@ extension ControlLoop {
             self.decisions.noteForeignBinding(of: pod.state, now)
         }
         // The leader ends a hold for the pods that it places itself when it decides that.
-        if let node = pod.state.node, known?.uid == pod.uid, known?.state.node == nil,
-            self.isLeader ? pod.asksExtender && !pod.isPinnedByUs : self.role == .follower
+        if let node = pod.state.node, known?.uid == pod.uid ? known?.state.node == nil : self.cycleCount > 0,
+            self.isLeader ? pod.mechanism == .scheduler && !pod.isPinnedByUs : self.role == .follower
         {
-            self.holds.notePlacement(of: pod.state, in: self.gangs.gang(of: pod.state), on: node)
+            self.notePlacement(of: pod.state, on: node)
         }
         if known?.uid != pod.uid, !pod.isLateMember {
             self.moves.history.noteNew(pod.state, self.configuration.wallTime(at: now))
@@ -70,9 +70,6 @@ extension ControlLoop {
         }
         if pod.state.isTerminating, known?.state.isTerminating == false { self.noteStop(of: pod) }
         self.health.podChanged(pod.state, now)
-        if earlier == nil || earlier?.state.group != pod.state.group {
-            self.scaleDowns.noteReturn(of: pod.state, self.gangs)
-        }
         if known?.uid != pod.uid, pod.state.node == nil, let key = pod.state.group {
             self.gathering.noteMember(of: key, self.groups[key], now)
         }
@@ -107,7 +104,7 @@ extension ControlLoop {
         guard let pod = self.pods[key], pod.uid == uid else { return false }
         if let node = pod.state.node, let gang = self.gangs.gang(of: pod.state), !pod.isLateMember {
             self.impairedGangs.podRemoved(pod.state, from: self.nodes[node], self.now)
-            self.holds.noteLoss(of: pod, from: gang, self.now)
+            self.holds.noteLoss(of: pod, from: gang, self.cluster.owners, self.now)
         }
         if pod.state.node == nil, pod.state.runTime.queuedSeconds != nil, self.holds.nominations[key] != nil,
             pod.state.standIn == nil
@@ -116,18 +113,12 @@ extension ControlLoop {
             self.holds.noteRequeue(of: (gang.map(self.stayingMembers) ?? [pod]).map(\.state), in: gang, self.now)
         }
         if !pod.isLateMember { self.lateMembers.noteChange(in: pod.state.group) }
-        if !pod.state.isTerminating {
-            self.noteStop(of: pod)
-        } else if pod.replica?.service.name.hasPrefix("StatefulSet/") == true {
-            // Only now is its successor created.
-            self.lostReplicas.noteStop(of: pod, self.view)
-        }
+        if !pod.state.isTerminating { self.noteStop(of: pod) }
         self.cluster.remove(key)
         if let node = self.cluster.outdateNUMAReport(after: pod.state) { self.kept.noteChange(of: node) }
         self.health.podRemoved(pod.state, from: self.cluster, self.now)
         self.kept.noteChange(of: key)
         self.decisions.podRemoved(key)
-        self.evictions.podEnded(pod, self.now)
         self.recovery.podRemoved(key)
         self.preemptions.forget(key)
         self.purchasesFirst.forget(key)
@@ -139,11 +130,18 @@ extension ControlLoop {
         return true
     }
 
+    /// Ends the hold of a moved pod whose successor this may be.
+    mutating func notePlacement(of pod: PodState, on node: NodeName) {
+        guard let left = self.holds.notePlacement(of: pod, in: self.gangs.gang(of: pod), on: node, self.pods),
+            case .emptying(var emptying)? = self.scaleDowns[left]
+        else { return }
+        emptying.noteSuccessor(on: node)
+        self.scaleDowns.empty(left, emptying)
+    }
+
     private mutating func noteStop(of pod: ObservedPod) {
-        if self.turns.nextLook != nil { self.evictions.noteStop(of: pod, self.view) }
-        if pod.replica != nil { self.holds.noteStop(ofReplica: pod.state, mayBeScaledIn: self.view.mayBeScaledIn(pod)) }
         self.evictions.podLeft(pod.state.key)
-        if pod.state.node != nil, let gang = self.gangs.gang(of: pod.state) { self.holds.noteStop(in: gang) }
+        if pod.state.node != nil { self.holds.noteStop(of: pod.state, in: self.gangs.gang(of: pod.state), self.now) }
         self.extenderBookings.noteStop(of: pod.state, self.gangs)
         self.moves.history.noteStop(of: pod, self.view)
         if pod.replica != nil { self.lostReplicas.noteStop(of: pod, self.view) }

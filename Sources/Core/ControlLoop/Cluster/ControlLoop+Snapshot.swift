@@ -60,7 +60,7 @@ extension ControlLoop {
         facts.pods.formUnion(facts.delayedPods)
         facts.lostReplicas = self.lostReplicas.review(view)
         facts.pods.formUnion(facts.lostReplicas.keys)
-        self.holds.review(view)
+        self.holds.review(view, isLeader: self.isLeader)
         (facts.standIns, facts.restartedGangs) = (self.holds.standIns(view), self.holds.restartedGangs)
         if !self.launches.table.holdingTokens.isEmpty { self.addLaunchHolds(to: &facts, view) }
         facts.pods.formUnion(facts.restartedGangs.keys.flatMap(view.stayingMembers).map(\.state.key))

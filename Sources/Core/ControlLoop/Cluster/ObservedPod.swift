@@ -39,6 +39,7 @@ public struct ObservedPod: Hashable, Sendable {
         var isPinnedByUs = false
         var asksExtender = false
         var isRecreated: Bool
+        var owner: OwnerKey?
         var followsMove = false
         var boxedSchedulingGroup: SharedStorage<PodGroupKey>?
         var boxedLauncher: SharedStorage<Launcher>?
@@ -104,6 +105,10 @@ public struct ObservedPod: Hashable, Sendable {
     public var isRecreated: Bool {
         get { self.storage.fields.isRecreated }
         set { self.ownStorage().fields.isRecreated = newValue }
+    }
+    package var owner: OwnerKey? {
+        get { self.storage.fields.owner }
+        set { self.ownStorage().fields.owner = newValue }
     }
     /// Whether Berth has marked the pod as a possible successor of a pod that it moved.
     package var followsMove: Bool {

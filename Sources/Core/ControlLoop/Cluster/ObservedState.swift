@@ -19,6 +19,7 @@ struct ObservedState: Sendable {
     /// See `PlannerConfiguration.buyableDevices`. Only counted if there are guarantees.
     var buyableDevices: [BuyableDevices] = []
     private(set) var terminations = PodTimeline()
+    var owners: Owners = Owners()
 
     /// The node of each cloud machine, for the nodes whose machine ID is known.
     private(set) var nodeByMachine: [MachineID: NodeName] = [:]
@@ -122,6 +123,7 @@ struct ObservedState: Sendable {
         self.podsByGroup.move(key, from: old?.state.group, to: new?.state.group)
         self.podsByService.move(key, from: old?.replica?.service, to: new?.replica?.service)
         self.waitingByController.move(key, from: old?.state.waitingController, to: new?.state.waitingController)
+        self.owners.count(old, replacedBy: new)
         if new?.launcher != nil {
             self.launchers.insert(key)
         } else if old?.launcher != nil {

@@ -8,17 +8,16 @@ extension PodLocations {
     /// A ledger that has counted the evictions in progress. Otherwise each cycle would spend the same allowance again, until
     /// the watch shows the evictions. Replicas that wait for their turn are not counted.
     ///
-    /// - Parameter ended: See `EndedJobPods`.
     /// - Complexity: Linear in the budgets, and in the pods that are leaving.
-    func ledger(besides excluded: Eviction = [:], after ended: [PodState] = []) -> EvictionLedger {
+    func ledger(besides excluded: Eviction = [:]) -> EvictionLedger {
         let pods = self.pods
         var ledger = EvictionLedger(
             budgets: self.budgets,
-            terminating: self.cluster.terminations.since.keys.compactMap { pods[$0]?.state } + ended,
+            terminating: self.cluster.terminations.since.keys.compactMap { pods[$0]?.state },
             minRunSeconds: self.configuration.planner.queue.minRunSeconds,
             atSeconds: self.configuration.wallTime(at: self.now).seconds)
         let going = self.decisions.evictions.keys.filter { excluded[$0] == nil && !self.turns.pods.contains($0) }
-        ledger.spend(going.compactMap { pods[$0]?.state })
+        ledger.spend((going + self.decisions.gone).compactMap { pods[$0]?.state })
         return ledger
     }
 
@@ -87,11 +86,6 @@ extension ClusterView {
     /// Whether the pods' work goes on if all of them are evicted, whatever the budgets allow now.
     func survivesRestart(_ pods: [PodState]) -> Bool {
         self.ledger().allowsLater(pods, for: .restart)
-    }
-
-    /// When the owners create the successors of these pods, if the pods are evicted at `time`.
-    func successorTime(of pods: [PodState], evictedAt time: Instant) -> Instant {
-        time + Int64(self.ledger().jobLosses.waitSeconds(afterEvicting: pods)) * 1000
     }
 }
 

@@ -8,8 +8,7 @@ import SchedulingModel
 ///    member of their gang that is being evicted for another reason, because that member would be left behind.
 /// 4. A job that is moved gets a checkpoint notice, and a service that a take-back would stop gets an hour's warning.
 ///    The dry runs are repeated after it.
-/// 5. The protections are checked once more, and all calls are made at once. If a pod that has just ended may have
-///    used the retry that they need, they wait until its Job has had time to count it.
+/// 5. The protections are checked once more, and all calls are made at once.
 /// 6. If a call fails after other members have gone, it is repeated, so that no half of a gang is left.
 ///
 /// Pods of a node that the cloud takes skip these steps. A blind leader makes no call.
@@ -44,10 +43,9 @@ struct Evictions: Sendable {
         /// The dry runs that have not passed, also those of other leaving members of the pods' gangs.
         var dryRuns: [PodKey: RetryState] = [:]
         var needsNotice: Bool
-        /// The end of the notice, or of the time that a Job gets to count its ended pods.
+        /// The end of the notice.
         var waitEnd: Instant?
         var hasWarnedService: Bool = false
-        var hasWaitedForJob: Bool = false
     }
 
     /// The members of one gang whose calls have been made, and have not succeeded yet.
@@ -67,7 +65,6 @@ struct Evictions: Sendable {
     private var called: [Int: Called] = [:]
     private var numberByPod: [PodKey: Int] = [:]
     private var lastNumber: Int = 0
-    private var ended: EndedJobPods = EndedJobPods()
 
     private(set) var turns: ServiceTurns = ServiceTurns()
 
@@ -78,7 +75,7 @@ struct Evictions: Sendable {
             + [self.turns.nextLook].compactMap(\.self)
     }
 
-    /// Whether the pod's eviction waits for its dry runs, its notice or its Job.
+    /// Whether the pod's eviction waits for its dry runs or its notice.
     func awaitsCall(_ key: PodKey) -> Bool {
         self.numberByPod[key].flatMap { self.prepared[$0] } != nil
     }
@@ -91,9 +88,7 @@ struct Evictions: Sendable {
     // MARK: Before the calls
 
     mutating func begin(_ evictions: [Eviction], _ view: ClusterView) -> [Step] {
-        let ended: [PodState] = self.ended.pods(at: view.now)
         lazy var ledger = view.ledger()
-        lazy var worstCase: EvictionLedger = view.ledger(after: ended)
         var leaving = view.decisions.evictions
         return evictions.flatMap { proposed -> [Step] in
             let eviction = proposed.filter { view.pods[$0.key].map(view.isLeaving) == false }
@@ -104,11 +99,10 @@ struct Evictions: Sendable {
             guard !view.isBlind, Self.admit(eviction, &ledger, view) else {
                 return Self.steps(eviction, view) { .decline($1) }
             }
-            let isInDoubt: Bool = !ended.isEmpty && !Self.admit(eviction, &worstCase, view)
             let queued = self.turns.add(from: eviction, view)
             leaving.merge(eviction) { $1 }
             return Self.steps(queued, view, Step.assume)
-                + self.prepare(eviction.filter { queued[$0.key] == nil }, besides: leaving, isInDoubt: isInDoubt, view)
+                + self.prepare(eviction.filter { queued[$0.key] == nil }, besides: leaving, view)
         }
     }
 
@@ -125,9 +119,8 @@ struct Evictions: Sendable {
         }
     }
 
-    /// - Parameter isInDoubt: Whether it needs retries that ended pods may have used.
     private mutating func prepare(
-        _ eviction: Eviction, besides leaving: Eviction, isInDoubt: Bool = false, _ view: ClusterView
+        _ eviction: Eviction, besides leaving: Eviction, _ view: ClusterView
     ) -> [Step] {
         let needsNotice =
             eviction.values.contains(where: \.needsNotice) && !view.isPreemptionForService(eviction)
@@ -139,7 +132,6 @@ struct Evictions: Sendable {
         let dryRuns = Self.needsDryRuns(tried, view) || needsNotice ? Self.dryRuns(of: tried, view) : [:]
         guard
             needsNotice || !dryRuns.isEmpty || !view.lastReplicas(takenBackBy: eviction, besides: leaving).isEmpty
-                || isInDoubt
         else { return self.call(eviction, view) }
         self.prepared[self.number(eviction)] = Prepared(pods: eviction, dryRuns: dryRuns, needsNotice: needsNotice)
         return Self.steps(eviction, view, Step.assume)
@@ -172,13 +164,6 @@ struct Evictions: Sendable {
             return Self.steps(eviction.pods, view) {
                 .notify($0, $1, by: end, stopsService: last.contains($0.state.key))
             }
-        }
-        if self.isInDoubt(eviction.pods, view) {
-            // More pods have ended. A longer wait would keep the victims from being preempted.
-            if eviction.hasWaitedForJob { return self.drop(number) }
-            (eviction.hasWaitedForJob, eviction.waitEnd) = (true, view.now + EndedJobPods.lagMillis)
-            self.prepared[number] = eviction
-            return []
         }
         if eviction.waitEnd.take() != nil {
             let tried = view.extend(eviction.pods, byGangMembersIn: view.decisions.evictions)
@@ -224,7 +209,7 @@ struct Evictions: Sendable {
         let late = self.prepared.filter { _, eviction in
             eviction.pods.keys.compactMap { view.pods[$0] }.contains { pod in
                 guard let node = pod.state.node, let notice = view.interrupted.notices[node],
-                    let end = eviction.waitEnd, !eviction.hasWaitedForJob
+                    let end = eviction.waitEnd
                 else { return false }
                 return view.evictionTime(of: pod, by: notice) < end
                     && view.cause(of: notice, on: node) == .reclaimedNode
@@ -285,18 +270,6 @@ struct Evictions: Sendable {
         self.forget(key)
     }
 
-    /// Notes that the pod has finished or no longer exists.
-    mutating func podEnded(_ pod: ObservedPod, _ now: Instant) {
-        if pod.standInOwner == nil { self.ended.add(pod.state, now) }
-    }
-
-    /// Call it before `podLeft`.
-    mutating func noteStop(of pod: ObservedPod, _ view: ClusterView) {
-        guard let service = pod.replica?.service, self.turns.replicaCount(of: service) > 0, view.mayBeScaledIn(pod)
-        else { return }
-        self.turns.noteDeletion(in: service)
-    }
-
     private mutating func forget(_ key: PodKey) {
         guard let number = self.numberByPod.removeValue(forKey: key) else { return }
         self.prepared[number]?.pods[key] = nil
@@ -322,7 +295,7 @@ struct Evictions: Sendable {
             return cause.countsRetries(of: pod.state) && self.mayFailJob(pod.state, among: rest, view) ? .later : .now
         }
         if isWanted, cause == .reclaimedNode { return .now }
-        if isWanted, Self.isStillAllowed(rest, view) { return self.isInDoubt(rest, view) ? .later : .now }
+        if isWanted, Self.isStillAllowed(rest, view) { return .now }
         let isOpen = rest.keys.contains { other in
             other != key && view.decisions[other].map { $0.call.busy != nil || $0.mayArriveUntil > view.now } == true
         }
@@ -351,23 +324,14 @@ struct Evictions: Sendable {
         return self.admit(eviction, &ledger, view) && !view.wouldSplitGroup(chosen)
     }
 
-    /// Whether an allowed eviction needs retries that ended pods may have used.
-    private func isInDoubt(_ eviction: Eviction, _ view: ClusterView) -> Bool {
-        let ended: [PodState] = self.ended.pods(at: view.now)
-        guard !ended.isEmpty else { return false }
-        var ledger: EvictionLedger = view.ledger(besides: eviction, after: ended)
-        return !Self.admit(eviction, &ledger, view)
-    }
-
     /// Whether the Job of a partly evicted gang lacks the retries for this pod and the terminating members, or for all
     /// remaining members. The two are not added, because the Job has probably counted the terminating ones.
     private func mayFailJob(_ pod: PodState, among rest: Eviction, _ view: ClusterView) -> Bool {
-        let ended: [PodState] = self.ended.pods(at: view.now)
         let peers: [PodState] = rest.keys.compactMap { view.pods[$0]?.state }.filter {
             $0.jobRetries?.job == pod.jobRetries?.job
         }
-        return !view.ledger(besides: rest, after: ended).jobLosses.endedJobs(byEvicting: [pod]).isEmpty
-            || !JobLosses(leaving: ended).endedJobs(byEvicting: peers).isEmpty
+        return !view.ledger(besides: rest).jobLosses.endedJobs(byEvicting: [pod]).isEmpty
+            || !JobLosses(leaving: []).endedJobs(byEvicting: peers).isEmpty
     }
 
     private static func needsDryRuns(_ eviction: Eviction, _ view: ClusterView) -> Bool {

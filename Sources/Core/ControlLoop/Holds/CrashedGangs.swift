@@ -5,16 +5,14 @@ import SchedulingModel
 struct CrashedGangs: Sendable {
     private struct Crash {
         let owner: String
-        var atSeconds: Int64
+        var atSeconds: Int64 = .min
         /// The runs in a row that have ended within `shortRunSeconds`.
         var shortRunCount: Int = 0
-        /// For a gang of several Jobs, how many groups it had.
-        var groupCount: Int = 0
     }
 
     private var crashes: [PodGroupKey: Crash] = [:]
-    /// The gangs that keep their nodes although none of their members has one.
-    private(set) var restarting: Set<PodGroupKey> = []
+    /// The gangs that keep their nodes, each with the number of members that must have one before it counts as running.
+    var awaitedCounts: [PodGroupKey: Int] = [:]
 
     private static let shortRunSeconds: Int64 = 600
     /// After more short runs than this, a gang keeps nothing.
@@ -22,45 +20,25 @@ struct CrashedGangs: Sendable {
     /// How long short runs count after the last crash.
     private static let memorySeconds: Int64 = 86_400
 
+    var restarting: Set<PodGroupKey> { Set(self.awaitedCounts.keys) }
+
     /// - Returns: Whether the gang keeps its nodes, spares and age.
-    mutating func noteLoss(of member: PodState, from gang: PodGroupKey, owner: String, _ now: WallTime) -> Bool {
-        if self.crashes[gang] == nil {
-            self.crashes = self.crashes.filter { now.seconds - $1.atSeconds < Self.memorySeconds }
+    mutating func noteLoss(of member: PodState, from gang: PodGroupKey, owner: String, _ view: ClusterView) -> Bool {
+        let now: Int64 = view.wallSeconds
+        if self.crashes[gang]?.owner != owner {
+            self.crashes = self.crashes.filter { now - $1.atSeconds < Self.memorySeconds }
         }
-        var crash: Crash = self.crashes[gang] ?? Crash(owner: owner, atSeconds: .min)
-        if member.secondsRun(atSeconds: now.seconds) ?? 0 >= Self.shortRunSeconds {
-            (crash.shortRunCount, crash.atSeconds) = (0, now.seconds)
+        var crash: Crash = self.crashes[gang].flatMap { $0.owner == owner ? $0 : nil } ?? Crash(owner: owner)
+        if member.secondsRun(atSeconds: now) ?? 0 >= Self.shortRunSeconds {
+            (crash.shortRunCount, crash.atSeconds) = (0, now)
         } else if member.runningSinceSeconds >= crash.atSeconds {
-            (crash.shortRunCount, crash.atSeconds) = (crash.shortRunCount + 1, now.seconds)
+            (crash.shortRunCount, crash.atSeconds) = (crash.shortRunCount + 1, now)
         }
         self.crashes[gang] = crash
-        if crash.shortRunCount <= Self.shortRunLimit { self.restarting.insert(gang) } else { self.endRestart(of: gang) }
-        return self.restarting.contains(gang)
-    }
-
-    /// Takes a restart that another process has stored. The count of short runs begins again.
-    mutating func recall(_ gang: PodGroupKey, owner: String, _ now: WallTime) {
-        self.crashes[gang] = Crash(owner: owner, atSeconds: now.seconds)
-        self.restarting.insert(gang)
-    }
-
-    mutating func expect(_ groupCount: Int, in gang: PodGroupKey) {
-        if groupCount > self.crashes[gang]?.groupCount ?? 0 { self.crashes[gang]?.groupCount = groupCount }
-    }
-
-    /// A failed Job is no part of its gang until the owner has created it again, so the rest seems complete.
-    func lacksJob(_ gang: PodGroupKey, groupCount: Int) -> Bool { groupCount < self.crashes[gang]?.groupCount ?? 0 }
-
-    mutating func endRestart(of gang: PodGroupKey) {
-        self.restarting.remove(gang)
-        self.crashes[gang]?.groupCount = 0
-    }
-
-    /// - Returns: The gangs of these owners.
-    mutating func forget(owners: Set<String>) -> [PodGroupKey] {
-        let gangs: [PodGroupKey] = owners.isEmpty ? [] : self.crashes.filter { owners.contains($1.owner) }.map(\.key)
-        for gang in gangs { self.crashes[gang] = nil }
-        self.restarting.subtract(gangs)
-        return gangs
+        // A failed Job is no part of its gang until the owner has created it again, so the rest seems complete.
+        let count: Int = view.groups[gang]?.hasSeparateJobs == true ? view.holders(of: gang).count : 1
+        self.awaitedCounts[gang] =
+            crash.shortRunCount <= Self.shortRunLimit ? max(count, self.awaitedCounts[gang] ?? 1) : nil
+        return self.awaitedCounts[gang] != nil
     }
 }

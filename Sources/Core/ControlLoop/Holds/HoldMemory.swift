@@ -11,6 +11,11 @@ package struct HoldMemory: Hashable, Sendable {
         package var mayPreempt = true
         /// The value of `QueuePolicy.ownerLabel`.
         package var owner: String?
+        /// The UID of the object that creates the successor. Earlier releases did not store it.
+        package var ownerUID: String?
+        /// The name and the node of a pod that is being moved. Earlier releases did not store them.
+        package var movedPod: String?
+        package var oldNode: NodeName?
         package var requests = ResourceAmounts()
         package var deviceRequests: [DeviceRequest] = []
 
@@ -44,7 +49,10 @@ package struct HoldMemory: Hashable, Sendable {
 }
 
 extension HoldMemory.Successor {
-    mutating func takeDemand(of pod: PodState, _ policy: QueuePolicy) {
+    mutating func take(_ successor: Successor, _ policy: QueuePolicy) {
+        let pod: PodState = successor.pod
+        self.ownerUID = successor.owner
+        if self.standIn.cause == .moved, pod.node != nil { (self.movedPod, self.oldNode) = (pod.key.name, pod.node) }
         (self.priority, self.mayPreempt) = (pod.priority, pod.mayPreempt)
         (self.requests, self.deviceRequests) = (pod.requests, pod.deviceRequests)
         self.owner = policy.ownerLabel.flatMap { pod.labels[$0] }
@@ -53,8 +61,9 @@ extension HoldMemory.Successor {
     /// A pod with this demand. It tolerates every taint, because the real pod's constraints have chosen the node already.
     func pod(_ policy: QueuePolicy) -> PodState {
         var pod = PodState(
-            key: PodKey(namespace: self.standIn.workload.namespace, name: ""), priority: self.priority,
+            key: PodKey(namespace: self.standIn.workload.namespace, name: self.movedPod ?? ""), priority: self.priority,
             requests: self.requests, deviceRequests: self.deviceRequests, mayPreempt: self.mayPreempt)
+        if let node = self.oldNode { pod.schedulingPhase = .bound(node) }
         pod.constraints.tolerations = [Toleration(key: nil, match: .exists, effect: nil)]
         if let label = policy.ownerLabel { pod.labels[label] = self.owner }
         return pod

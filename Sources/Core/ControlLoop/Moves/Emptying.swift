@@ -14,17 +14,18 @@ struct Emptying: Hashable {
     var evicted: Set<String> = []
     /// Since when no pod has been on the node.
     var emptyMillis: Instant?
-    var returns: [AwaitedReturn] = []
-    /// How long the Jobs of the evicted pods wait before they create new pods.
-    var jobWaitMillis: Int64 = 0
+    /// The workloads for whose successors places are kept.
+    var workloads: Set<StandIn.Workload> = []
     /// Bought nodes that no pod used when the pods were evicted.
     var idle: Set<NodeName> = []
+    /// Successors come one by one, and may take an idle node in place of their planned one. Then nothing is saved.
+    var hasUsedIdleNode: Bool = false
 
     func deadlines(_ configuration: ControlLoopConfiguration) -> [Instant?] {
         [
             self.taintedMillis.map { $0 + configuration.settleMillis },
             self.evictedMillis.map { $0 + configuration.leavingMillis },
-            self.emptyMillis.map { $0 + (self.jobWaitMillis + configuration.returnMillis) },
+            self.emptyMillis.map { $0 + configuration.returnMillis },
         ]
     }
 
@@ -32,15 +33,14 @@ struct Emptying: Hashable {
         self.isRemembered = false
         self.evictedMillis = view.now
         self.evicted.formUnion(move.pods.compactMap { view.pods[$0]?.uid })
-        // Another autoscaler buys for its pods only once they are pending, so the node does not wait for them.
-        let placed: [PodState] = view.stayingPods(move.places.map(\.pod))
-        self.jobWaitMillis = view.successorTime(of: placed, evictedAt: view.now) - view.now
         self.idle = view.emptyBoughtNodes
-        self.returns = Dictionary(grouping: placed) { StandIn.Workload(of: $0, view.gangs) }
-            .map { AwaitedReturn(workload: $0.key, count: $0.value.count) }
+        self.workloads = Set(view.stayingPods(move.places.map(\.pod)).map { StandIn.Workload(of: $0, view.gangs) })
     }
 
-    mutating func advance(on node: NodeState, _ view: ClusterView) -> Moves.Progress {
+    mutating func noteSuccessor(on node: NodeName) { if self.idle.contains(node) { self.hasUsedIdleNode = true } }
+
+    /// - Parameter due: The successors of the node's pods that have no other node yet.
+    mutating func advance(on node: NodeState, awaiting due: [Successor], _ view: ClusterView) -> Moves.Progress {
         self.taintedMillis =
             node.taints.contains { $0.key == Taint.scaleDown.key } ? self.taintedMillis ?? view.now : nil
         if view.cluster.pods(on: node.name).contains(where: { view.turns.pods.contains($0.state.key) }) {
@@ -57,10 +57,9 @@ struct Emptying: Hashable {
         }
         let since: Instant = self.emptyMillis ?? view.now
         self.emptyMillis = since
-        let areBack: Bool = !self.isRemembered && self.returns.allSatisfy { $0.places(view).count >= $0.count }
-        guard areBack || view.now >= since + self.jobWaitMillis + view.configuration.returnMillis else { return .waits }
-        // Successors come one by one, and may take an idle node in place of their planned one. Then nothing is saved.
-        return self.returns.flatMap { $0.places(view) }.contains(where: self.idle.contains) ? .hasFailed : .isDone
+        let isKnownToCome: Bool = due.contains { $0.owner != nil || $0.pod.jobRetries != nil }
+        let mayCome: Bool = (self.isRemembered || !due.isEmpty) && view.now < since + view.configuration.returnMillis
+        return isKnownToCome || mayCome ? .waits : self.hasUsedIdleNode ? .hasFailed : .isDone
     }
 
     private mutating func prepare(_ occupants: [ObservedPod], _ now: Instant) -> Moves.Progress {
@@ -73,18 +72,6 @@ struct Emptying: Hashable {
         }
         if occupants.isEmpty { return .isDone }
         return exchange(&self.isDue, with: true) ? .waits : .needsSurvey
-    }
-}
-
-/// The successors for which an emptied node is kept, until all have a node or the wait times out.
-struct AwaitedReturn: Hashable {
-    let workload: StandIn.Workload
-    let count: Int
-    /// The workload's pods that have appeared since the eviction.
-    var arrived: Set<PodKey> = []
-
-    fileprivate func places(_ view: ClusterView) -> [NodeName] {
-        self.arrived.compactMap { view.pods[$0] }.filter { !$0.state.isTerminating }.compactMap(view.place)
     }
 }
 

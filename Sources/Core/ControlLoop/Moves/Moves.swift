@@ -25,7 +25,6 @@ struct Moves: Sendable {
     mutating func begin(_ move: Move, _ holds: inout Holds, _ nodes: inout ScaleDowns, _ view: ClusterView) -> [Command]
     {
         let pods: [PodState] = view.stayingPods(move.pods)
-        let noticeEnd: Instant = view.now + Evictions.noticeMillis(for: pods)
         func evict(_ reason: (NodeName) -> EvictionReason) -> [Command] {
             [.evict([pods.reduce(into: Eviction()) { $0[$1.key] = $1.node.map(reason) }])]
         }
@@ -43,23 +42,23 @@ struct Moves: Sendable {
             pause(
                 pods.filter { $0.replica.map { view.impliedBudget(of: $0.service).replicaCount < 2 } ?? true },
                 forMillis: view.configuration.restMillis)
-            holds.keep(move.places, forPodsEvictedAt: noticeEnd, view)
+            holds.keep(move.places, view)
             return evict { _ in .consolidated(node) }
         case .cheaperNodes, .cheaperNodeAtLimit, .drift:
             let replacement: Replacement = Replacement(
                 end: view.now + Replacement.millis, hasNewNodes: move.unplaced.isEmpty)
             for node in move.nodes { nodes.replace(node, replacement) }
             pause(view.stayingPods(move.unplaced), forMillis: view.configuration.restMillis)
-            holds.keep(move.places, forPodsEvictedAt: replacement.end, view)
+            holds.keep(move.places, view)
             return [.requestCycle]
         case .gang:
             guard let room = move.room else { return [] }
             self.forGangs.begin(room, view)
-            holds.keep(move.places, forPodsEvictedAt: noticeEnd, view)
+            holds.keep(move.places, view)
             return [.requestCycle] + evict { _ in .moved(for: room.gang) }
         case .offSpot:
             pause(pods, forMillis: Self.servicePauseMillis)
-            holds.keep(move.places, forPodsEvictedAt: noticeEnd, view)
+            holds.keep(move.places, view)
             return evict(EvictionReason.leavesSpot)
         }
     }
@@ -118,21 +117,21 @@ struct Moves: Sendable {
         if case .emptying(let emptying) = step {
             self.emptying.state.failed(waitMillis: view.configuration.consolidateMillis, view.now)
             self.history.pause(
-                emptying.returns.map(\.workload), from: .emptying,
+                Array(emptying.workloads), from: .emptying,
                 until: view.configuration.wallTime(at: view.now + Self.futileRests * view.configuration.restMillis))
         }
         return [.requestCycle]
     }
 
     /// Continues the moves that give up a node.
-    mutating func step(_ nodes: inout ScaleDowns, _ view: ClusterView) -> [Command] {
+    mutating func step(_ nodes: inout ScaleDowns, _ holds: Holds, _ view: ClusterView) -> [Command] {
         var commands: [Command] = []
         // In one batch, so that the replicas of a service get their turns together.
         var evictions: [Eviction] = []
         for node in nodes.steps.keys.sorted().compactMap({ view.nodes[$0] }) {
             var progress: Progress = .waits
             if case .emptying(var emptying)? = nodes[node.name] {
-                progress = emptying.advance(on: node, view)
+                progress = emptying.advance(on: node, awaiting: holds.successors(from: node.name), view)
                 nodes.empty(node.name, emptying)
                 if case .isDone = progress { self.emptying.state.succeeded() }
             } else if case .replaced(var replacement)? = nodes[node.name] {

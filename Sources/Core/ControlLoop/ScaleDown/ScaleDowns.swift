@@ -55,22 +55,6 @@ struct ScaleDowns: Sendable {
         self.idleSince[name] = nil
     }
 
-    /// Notes a new pod, which may replace an evicted one. It counts for the node that has awaited one the longest.
-    mutating func noteReturn(of pod: PodState, _ gangs: GangDirectory) {
-        guard !self.steps.isEmpty else { return }
-        let workload: StandIn.Workload = StandIn.Workload(of: pod, gangs)
-        let awaiting: [(name: NodeName, emptying: Emptying, index: Int)] = self.emptying.compactMap { name, emptying in
-            emptying.returns.firstIndex { $0.workload == workload }.map { (name, emptying, $0) }
-        }
-        func rank(_ entry: (name: NodeName, emptying: Emptying, index: Int)) -> (Int, Instant) {
-            let awaited: AwaitedReturn = entry.emptying.returns[entry.index]
-            return (awaited.arrived.count < awaited.count ? 0 : 1, entry.emptying.evictedMillis ?? .max)
-        }
-        guard var first = awaiting.min(by: { rank($0) < rank($1) }) else { return }
-        first.emptying.returns[first.index].arrived.insert(pod.key)
-        self.steps[first.name] = .emptying(first.emptying)
-    }
-
     /// - Returns: Since when the taint of a draining node has been seen; nil if the node is not tainted.
     mutating func noteTaint(of name: NodeName, isTainted: Bool, _ now: Instant) -> Instant? {
         guard case .draining(let since)? = self.steps[name] else { return nil }

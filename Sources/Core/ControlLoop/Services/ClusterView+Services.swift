@@ -5,6 +5,8 @@ import SchedulingModel
 /// never the last ready one.
 struct ImpliedBudget {
     var replicaCount: Int = 0
+    /// `replicaCount` without the successors that do not exist yet.
+    var presentCount: Int = 0
     var readyCount: Int = 0
     /// The replicas without a probe that are Ready, but too young to count in `readyCount`.
     var loadingCount: Int = 0
@@ -19,12 +21,6 @@ struct ImpliedBudget {
 }
 
 extension ClusterView {
-    /// Whether a stopping replica leaves a working node, and has not been evicted.
-    func mayBeScaledIn(_ pod: ObservedPod) -> Bool {
-        !pod.wasEvicted && (self.decisions.evictions[pod.state.key] == nil || self.turns.pods.contains(pod.state.key))
-            && pod.state.node.map { self.nodes[$0]?.isDown == false } ?? true
-    }
-
     /// The pods of one replica.
     typealias ReplicaPods = (replica: Replica, pods: [PodState])
 
@@ -74,7 +70,7 @@ extension ClusterView {
         let ready = all.filter { $0.replica.isReady && $0.pods.allSatisfy(serves) && isWhole($0.pods) }
         let loadingCount = ready.count { self.loadEnd(of: $0) > self.now }
         return ImpliedBudget(
-            replicaCount: max(all.count, self.turns.replicaCount(of: service)),
+            replicaCount: max(all.count, self.turns.replicaCount(of: service)), presentCount: all.count,
             readyCount: ready.count - loadingCount, loadingCount: loadingCount)
     }
 

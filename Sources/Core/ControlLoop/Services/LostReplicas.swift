@@ -4,11 +4,8 @@ import SchedulingModel
 ///
 /// A replica of several pods is a gang, and `Holds` keeps its capacity.
 struct LostReplicas: Sendable {
-    /// For each service that has lost a replica: how many it had, and until when a successor is expected.
-    private var services: [ServiceKey: (replicaCount: Int, end: Instant)] = [:]
-
-    /// How long a controller may take to replace a pod that is gone.
-    private static let successorMillis: Int64 = 30_000
+    /// For each service that has lost a replica: how many it had, its owner's UID, and when the wait for that owner ends.
+    private var services: [ServiceKey: (replicaCount: Int, owner: String?, end: Instant)] = [:]
 
     /// Call it when the pod stops, and its controller is about to replace it.
     mutating func noteStop(of pod: ObservedPod, _ view: ClusterView) {
@@ -26,7 +23,9 @@ struct LostReplicas: Sendable {
             ?? view.cluster.pods(of: service).count {
                 $0.state.node != nil && (!$0.state.isTerminating || $0.uid == pod.uid)
             }
-        self.services[service] = (count, view.now + Self.successorMillis)
+        self.services[service] = (
+            count, view.cluster.owners.uid(ofOwnerOf: pod), (view.graceEnd(of: pod) ?? view.now) + Owners.patienceMillis
+        )
     }
 
     /// The successors that have no node yet. Forgets the services that are whole again.
@@ -38,7 +37,8 @@ struct LostReplicas: Sendable {
             let pods: [ObservedPod] = view.cluster.pods(of: service).filter { !view.isLeaving($0) }
             let waiting: [PodKey] = pods.filter { view.place(of: $0) == nil }.map(\.state.key).sorted()
             let placedCount: Int = pods.count { view.place(of: $0).flatMap { view.nodes[$0] }?.isDown == false }
-            guard placedCount < loss.replicaCount, !waiting.isEmpty || view.now < loss.end else {
+            let isDue: Bool = view.cluster.owners.missingPods(of: loss.owner) != 0 && view.now < loss.end
+            guard placedCount < loss.replicaCount, !waiting.isEmpty || isDue else {
                 self.services[service] = nil
                 continue
             }

@@ -23,6 +23,7 @@ struct ServiceTurns: Sendable {
         var replicaCount: Int
         var end: Instant
         let reason: EvictionReason?
+        let owner: String?
     }
 
     /// How long a successor may take to get ready. A large model loads for ten minutes.
@@ -51,7 +52,7 @@ struct ServiceTurns: Sendable {
             self.pods.formUnion(keys)
             self.progress[replica.service] = Progress(
                 replicaCount: view.impliedBudget(of: replica.service).replicaCount, end: view.now + Self.patienceMillis,
-                reason: eviction[members[0].key])
+                reason: eviction[members[0].key], owner: view.pods[members[0].key].flatMap(view.cluster.owners.uid))
             self.nextLook = view.now
         }
         return eviction.filter { self.pods.contains($0.key) }
@@ -62,6 +63,11 @@ struct ServiceTurns: Sendable {
     /// - Parameter wanted: Those of `evictions` whose reasons still hold.
     mutating func advance(wanted: Set<Eviction>, _ view: ClusterView) -> [(Eviction, Outcome)] {
         var (ledger, going, ended) = (view.ledger(), Set<PodKey>(), [(Eviction, Outcome)]())
+        // A service that has all the pods it wants may have scaled in.
+        for (service, progress) in self.progress where view.cluster.owners.missingPods(of: progress.owner) == 0 {
+            self.progress[service]?.replicaCount = min(
+                progress.replicaCount, view.impliedBudget(of: service).presentCount)
+        }
         for (service, progress) in self.progress.sorted(by: { $0.key < $1.key })
         where progress.end <= view.now && !self.isWaiting(service) {
             let unready = view.cluster.pods(of: service).filter {
@@ -104,9 +110,6 @@ struct ServiceTurns: Sendable {
         self.nextLook = self.progress.isEmpty ? nil : view.now + max(1000, view.configuration.settleMillis)
         return ended
     }
-
-    /// Notes a replica that Berth has not evicted, and that has left a working node. Its service may have scaled in.
-    mutating func noteDeletion(in service: ServiceKey) { self.progress[service]?.replicaCount -= 1 }
 
     mutating func forget(_ pod: PodKey) {
         guard !self.pods.isEmpty, self.pods.remove(pod) != nil else { return }

@@ -158,8 +158,38 @@ extension PlanningCycle {
         }
         // Lower priorities may be within their own guarantees, so borrowers go first.
         let excess: ExcessLedger = self.excess(for: .takeBack)
-        return choices.contains { self.reclaim(for: unit, on: $0, from: excess) }
-            || choices.contains { self.preempting([unit], on: $0).isEmpty }
+        let kept: [NodeHolds.Hold] = self.holdsOfBorrowers(besides: unit.ticket.owner)
+        let isServed: Bool =
+            kept.isEmpty
+            ? choices.contains { self.reclaim(for: unit, on: $0, from: excess) }
+            : self.lifting(kept) { cycle in
+                choices.contains { cycle.takeKeptNodes(for: unit, on: $0) }
+                    || choices.contains { cycle.reclaim(for: unit, on: $0, from: excess) }
+            }
+        return isServed || choices.contains { self.preempting([unit], on: $0).isEmpty }
+    }
+
+    /// What the gangs of other teams keep for lost members, beyond their guarantees.
+    private mutating func holdsOfBorrowers(besides owner: String) -> [NodeHolds.Hold] {
+        let holds: [NodeHolds.Hold] = self.holds.all.filter {
+            $0.standIn?.cause == .lostMember && $0.unit.ticket.owner != owner
+        }
+        guard !holds.isEmpty else { return [] }
+        let shares: [OwnerShares] = self.sharesOfEachModel()
+        return holds.filter { hold in
+            let size: Int = hold.pods.reduce(0) { $0 + self.snapshot.pods[$1].cardThousandths }
+            return !shares.contains { $0.guarantees(size, to: hold.unit.ticket.owner) }
+        }
+    }
+
+    /// Starts the unit on lifted holds, once it has waited as long as it would for running borrowers.
+    private mutating func takeKeptNodes(for unit: DemandUnit, on nodes: NodeBitset?) -> Bool {
+        guard let time = self.rules.reclaimSeconds(of: unit.ticket) else { return false }
+        if time <= self.rules.now { return self.start(unit, on: nodes) }
+        if PreemptionSearch.fits(unit.subject, on: &self.state, among: nodes) {
+            self.guarantees.reclaimSeconds[unit.subject] = time
+        }
+        return false
     }
 
     /// Places the pod, or at least the gang's minimum.

@@ -1,12 +1,12 @@
 package import KubernetesAPI
 package import SchedulingModel
 
-/// The pods that their owners will replace, and the owners that no longer create pods.
+/// Reads how many pods a running owner wants; nil if that is unknown.
+typealias PodCountRule = @Sendable (_ owner: JSONValue) -> Int64?
+
+/// What has happened to the owners of pods, and to their pods.
 package struct OwnerChanges: Sendable {
-    /// The pods that have failed or were deleted while their owners run, each with its owner's UID.
-    package fileprivate(set) var lostPods: [PodKey: String] = [:]
-    /// The UIDs of the workloads that have ended, or were suspended or deleted.
-    package fileprivate(set) var endedOwners: Set<String> = []
+    package fileprivate(set) var update: OwnerUpdate = OwnerUpdate()
     /// The pods that have succeeded, each with its owner.
     package fileprivate(set) var succeededPods: [(pod: ManifestObject, owner: ManifestObject)] = []
     /// The UIDs of the workloads that have succeeded, among the changed ones and the owners of `succeededPods`.
@@ -31,14 +31,20 @@ extension IncrementalImporter {
                     }
                     // A deleted pod succeeds if it exits with 0 on SIGTERM.
                     let isDeleted: Bool = object.value["metadata"]?["deletionTimestamp"]?.string != nil
-                    guard phase == "Succeeded" ? isDeleted : isGone || phase == "Failed" else { continue }
-                    changes.lostPods[PodKey(namespace: object.key.namespace, name: object.key.name)] =
-                        self.owner(of: object).flatMap { Self.runs($0.object, $0.key) ? $0.object.uid : nil }
+                    guard isGone || phase == "Succeeded" || phase == "Failed" else { continue }
+                    changes.update.podEnds[PodKey(namespace: object.key.namespace, name: object.key.name)] =
+                        object.hasEvictionCondition ? .evicted : phase == "Succeeded" && !isDeleted ? .succeeded : .lost
                 } else if let key = RunTimeIndex.key(
                     kind: object.kind, apiVersion: object.apiVersion, object.key.namespace, object.key.name),
-                    isGone || !Self.runs(object, key)
+                    !object.uid.isEmpty
                 {
-                    changes.endedOwners.insert(object.uid)
+                    let owner: OwnerKey = OwnerKey(namespace: key.namespace, name: "\(object.kind)/\(key.name)")
+                    if isGone {
+                        changes.update.removed.append(owner)
+                    } else {
+                        changes.update.states[owner] = OwnerState(
+                            uid: object.uid, wantedPods: Self.wantedPods(of: object, key))
+                    }
                     changes.noteIfCompleted(object, key)
                 }
             }
@@ -46,25 +52,51 @@ extension IncrementalImporter {
         return changes
     }
 
-    /// A JobSet or LeaderWorkerSet restarts its pods by deleting their direct controller, so it counts as the owner.
     private func owner(of pod: ManifestObject) -> (object: ManifestObject, key: ObjectKey)? {
-        let (metadata, namespace) = (pod.value["metadata"], pod.key.namespace)
-        let controller: JSONValue? = metadata?["ownerReferences"]?.elements.first { $0["controller"]?.boolean == true }
-        var key: ObjectKey? = RunTimeIndex.key(
-            kind: controller?["kind"]?.string ?? "", apiVersion: controller?["apiVersion"]?.string ?? "", namespace,
-            controller?["name"]?.string ?? "")
-        for (kind, label) in [(ObjectKind.jobSet, JobSetKeys.jobSetName), (.leaderWorkerSet, LeaderWorkerSetKeys.name)]
-        {
-            if let name = metadata?["labels"]?[label]?.string { key = ObjectKey(kind, namespace, name) }
-        }
-        guard let key, let owner = self.objects.entry(key.kind, namespace, key.name)?.object else { return nil }
-        return (owner, key)
+        guard let owner = pod.decidingOwner,
+            let key = RunTimeIndex.key(kind: owner.kind, apiVersion: owner.apiVersion, pod.key.namespace, owner.name)
+        else { return nil }
+        return self.objects.entry(key.kind, key.namespace, key.name).map { ($0.object, key) }
     }
 
-    private static func runs(_ owner: ManifestObject, _ key: ObjectKey) -> Bool {
+    private static let podCountRules: [ObjectKind: PodCountRule] = Dictionary(
+        Integration.all.flatMap { Array($0.wantedPods) }
+    ) { first, _ in first }
+
+    private static func wantedPods(of owner: ManifestObject, _ key: ObjectKey) -> Int? {
         let spec: JSONValue? = owner.value["spec"]
-        return owner.value["metadata"]?["deletionTimestamp"]?.string == nil && spec?["replicas"]?.integer != 0
-            && (spec?["suspend"] ?? spec?["runPolicy"]?["suspend"])?.boolean != true
-            && RunTimeIndex.end(of: owner.value, key) == nil
+        guard owner.value["metadata"]?["deletionTimestamp"]?.string == nil, spec?["replicas"]?.integer != 0,
+            (spec?["suspend"] ?? spec?["runPolicy"]?["suspend"])?.boolean != true,
+            RunTimeIndex.end(of: owner.value, key) == nil
+        else { return 0 }
+        return Self.podCountRules[key.kind]?(owner.value).map { Int(max(0, Int32(clamping: $0))) }
+    }
+}
+
+extension ManifestObject {
+    /// Whether a pod was evicted through the Eviction API.
+    package var hasEvictionCondition: Bool {
+        self.value["status"]?["conditions"]?.elements.contains { $0["reason"]?.string == "EvictionByEvictionAPI" }
+            ?? false
+    }
+
+    /// The owner of a pod with this state. That of a replica is its service, which outlasts a rollout.
+    package func owner(ofPodWith state: PodState) -> OwnerKey? {
+        guard !state.isDaemonOrStaticPod else { return nil }
+        return (state.replica?.service.name ?? self.decidingOwner.map { "\($0.kind)/\($0.name)" }).map {
+            OwnerKey(namespace: state.key.namespace, name: $0)
+        }
+    }
+
+    /// A JobSet or LeaderWorkerSet restarts its pods by deleting their direct controller, so it counts as the owner.
+    fileprivate var decidingOwner: (apiVersion: String, kind: String, name: String)? {
+        let metadata: JSONValue? = self.value["metadata"]
+        for (kind, label) in [(ObjectKind.leaderWorkerSet, LeaderWorkerSetKeys.name), (.jobSet, JobSetKeys.jobSetName)]
+        {
+            if let name = metadata?["labels"]?[label]?.string { return ("\(kind.group)/", kind.name, name) }
+        }
+        return metadata?["ownerReferences"]?.elements.first { $0["controller"]?.boolean == true }.map {
+            ($0["apiVersion"]?.string ?? "", $0["kind"]?.string ?? "", $0["name"]?.string ?? "")
+        }
     }
 }

@@ -37,6 +37,8 @@ struct Integration: Sendable {
     var stops: [String: StopRule] = [:]
     /// Which pods stop when one is lost.
     var peers: PeerRule?
+    /// How many pods the objects of each kind want while they run. Any other owner is taken to want all that it had.
+    var wantedPods: [ObjectKind: PodCountRule] = [:]
     /// Which pods must start together.
     var gangs: [GangRule] = []
     var members: MemberRule?

@@ -10,6 +10,14 @@ extension Integration {
             "Deployment.apps": { _ in .replica }, "DaemonSet.apps": { _ in .replica }, "Node": { _ in .replica },
             "StatefulSet.apps": { $0.pod.metadata.labels[AppsKeys.notebook] == nil ? .replica : .session },
         ],
+        wantedPods: [
+            .replicaSet: \.wantedReplicas, .statefulSet: \.wantedReplicas,
+            // During a rollout the old pods count too, and the number is unknown.
+            .deployment: {
+                $0["status"]?["updatedReplicas"]?.integer ?? 0 < $0["status"]?["replicas"]?.integer ?? 0
+                    ? nil : $0.wantedReplicas
+            },
+        ],
         members: MemberRule(.ordinal, indexLabel: AppsKeys.podIndex),
         serviceKinds: [.replicationController, .deployment, .replicaSet, .statefulSet],
         rollout: { $1.deploymentRollout(of: $0) })
@@ -42,6 +50,10 @@ extension ObjectKind {
             $0.expandStatefulSet($1)
         })
     static let daemonSet = ObjectKind("DaemonSet.apps", plural: "daemonsets")
+}
+
+extension JSONValue {
+    var wantedReplicas: Int64? { self["spec"]?["replicas"]?.integer ?? 1 }
 }
 
 enum AppsKeys {

@@ -7,6 +7,14 @@ extension Integration {
         kinds: [.job, .cronJob],
         stops: ["Job.batch": { $0.ofJob }],
         peers: { $0.peersInJob },
+        wantedPods: [
+            .job: { job in
+                let done: Int64 = job["status"]?["succeeded"]?.integer ?? 0
+                return min(
+                    job["spec"]?["parallelism"]?.integer ?? 1,
+                    (job["spec"]?["completions"]?.integer ?? .max) - max(0, done))
+            }
+        ],
         gangs: [
             GangRule(
                 .job, isInferred: true,

@@ -6,6 +6,17 @@ extension Integration {
     static let leaderWorkerSet = Integration(
         kinds: [.leaderWorkerSet],
         stops: [ObjectKind.leaderWorkerSet.title: { _ in .replica }],
+        wantedPods: [
+            .leaderWorkerSet: { set in
+                // An update may add groups for a while.
+                let isUpdating: Bool =
+                    set["status"]?["conditions"]?.elements.contains {
+                        $0["type"]?.string == "UpdateInProgress" && $0["status"]?.string == "True"
+                    } ?? false
+                let size: Int64 = set["spec"]?["leaderWorkerTemplate"]?["size"]?.integer ?? 1
+                return isUpdating ? nil : set.wantedReplicas?.multipliedSaturated(by: size)
+            }
+        ],
         gangs: [
             GangRule(
                 .leaderWorkerSet, isInferred: true, hasFixedSize: true, serves: { _ in true },

@@ -10,6 +10,15 @@ extension Integration {
             "RayService.ray.io": { _ in .replica },
         ],
         peers: { $0.pod.metadata.labels[RayKeys.nodeType] == "worker" ? .goesOn : nil },
+        wantedPods: [
+            .rayCluster: { cluster in
+                (cluster["spec"]?["workerGroupSpecs"].map { Array($0.elements) } ?? []).reduce(Int64(1)) { sum, group in
+                    let replicas: Int64 = max(group["replicas"]?.integer ?? 0, group["minReplicas"]?.integer ?? 0)
+                    let hosts: Int64 = group["suspend"]?.boolean == true ? 0 : group["numOfHosts"]?.integer ?? 1
+                    return sum.addingSaturated(replicas.multipliedSaturated(by: hosts))
+                }
+            }
+        ],
         gangs: [
             GangRule(
                 .ray, isInferred: true, serves: { $0.metadata.labels[RayKeys.serve] != nil },
