@@ -23,7 +23,8 @@ extension Controller {
     /// Runs until the task is cancelled.
     func keepCounting() async {
         while (try? await Task.sleep(for: .seconds(1))) != nil {
-            guard self.loop.read({ $0.isLeader }) else {
+            // A leader that was frozen learns late that it has lost the lease. Another replica has counted meanwhile.
+            guard self.loop.read({ $0.isLeader }), self.election.fence.isOpen else {
                 (self.meter.countedMillis, self.meter.review, self.meter.freeGPUs) = (nil, nil, nil)
                 continue
             }
@@ -84,10 +85,10 @@ extension Metrics.Family {
         "Stopped pods by cause: priority, guarantee, loan, interruption, fault, move, restart, external")
     fileprivate static let teamDollars: Self = Self(
         "berth_team_usd_total", .counter, labels: ["team", "workload_namespace", "capacity_type"],
-        "Estimated cost of the GPUs that a team's pods have held, in dollars; without a team, of the rest")
+        "Estimated cost of the GPUs that a team's pods have held, in dollars; an empty team means unallocated")
     fileprivate static let teamGPUTime: Self = Self(
         "berth_team_gpu_seconds_total", .counter, labels: ["team", "workload_namespace", "capacity_type"],
-        "Time for which a team's pods have held GPUs, summed over the GPUs; without a team, of the rest")
+        "Time for which a team's pods have held GPUs, summed over the GPUs; an empty team means unallocated")
     fileprivate static let countedTime: Self = Self(
         "berth_team_counted_seconds_total", .counter, "Time for which this replica has counted the teams' costs")
 }
