@@ -114,6 +114,11 @@ struct StopRecordTests {
         #expect(log.stopsByNamespace["quiet"] == nil && !log.entries.isEmpty)
     }
 
+    @Test("a large record is written less often", arguments: [(0, 5000), (200, 5000), (1000, 25_000)])
+    func pause(entryCount: Int, millis: Int) {
+        #expect(StoredActivity.writePauseMillis(entryCount: entryCount) == Int64(millis))
+    }
+
     @Test("a new leader adds the stored entries to its own, each once")
     func recalled() {
         var (stored, own): (ActivityLog, ActivityLog) = (ActivityLog(), ActivityLog())

@@ -19,6 +19,12 @@ struct StoredActivity {
 
     fileprivate static let pauseMillis: Int64 = 5000
     fileprivate static let retryMillis: Int64 = 30_000
+
+    /// The pause after a write. It grows with the object, because etcd keeps each whole version for minutes.
+    static func writePauseMillis(entryCount: Int) -> Int64 { max(Self.pauseMillis, 25 * Int64(entryCount)) }
+
+    /// Forgets the pauses that have ended, because namespaces come and go.
+    fileprivate mutating func sweep(atMillis now: Int64) { self.nextMillis = self.nextMillis.filter { now < $0.value } }
 }
 
 /// Keeps the activity log and the free GPUs in ConfigMaps. No decision depends on them.
@@ -27,7 +33,9 @@ extension Controller {
     func keepStoring() async {
         while (try? await Task.sleep(for: .seconds(1))) != nil {
             guard self.loop.read({ $0.isLeader }), !self.isStopping else { continue }
+            let now: Int64 = self.nowMillis
             self.activity.stops.sweep(atSeconds: Timestamp.seconds)
+            self.activity.stored.sweep(atMillis: now)
             await self.storeActivity()
             await self.storeFreeGPUs()
         }
@@ -85,7 +93,7 @@ extension Controller {
         self.activity.log.expire(atSeconds: Timestamp.seconds)
         let entries: [ActivityLog.Entry] = self.activity.log.entries
         if entries != self.activity.stored.entries,
-            await self.attempt(on: record, { try await record.write(entries, with: client) })
+            await self.attempt(on: record, writing: entries.count, { try await record.write(entries, with: client) })
         {
             self.activity.stored.entries? = entries
         }
@@ -95,16 +103,17 @@ extension Controller {
             var copy: RecordObject = RecordObject(
                 namespace: namespace, name: ActivityObject.copyName, label: nil, access: .apply)
             copy.owner = self.ownNamespace
-            if await self.attempt(on: copy, { [copy] in try await copy.writeCopy(stops[namespace], with: client) }) {
-                self.activity.stored.copies[namespace] = stops[namespace]
+            let isStored: Bool = await self.attempt(on: copy, writing: stops[namespace]?.count ?? 0) { [copy] in
+                try await copy.writeCopy(stops[namespace], with: client)
             }
+            if isStored { self.activity.stored.copies[namespace] = stops[namespace] }
         }
     }
 
     private func recallActivity() async {
         let record: RecordObject = self.activityRecord
         var read: ActivityLog?
-        _ = await self.attempt(on: record, isWrite: false) { read = try await record.readLog(with: self.client) }
+        _ = await self.attempt(on: record, writing: nil) { read = try await record.readLog(with: self.client) }
         guard let read, self.loop.isLeader else { return }
         self.activity.log.recall(read)
         self.activity.stored.entries = read.entries
@@ -135,15 +144,16 @@ extension Controller {
         let (data, client) = (
             FreeGPUsObject.data(of: free, atSeconds: now), self.client.fenced(by: self.election.fence)
         )
-        if await self.attempt(on: object, { try await object.write(data, replacing: nil, with: client) }) {
+        if await self.attempt(on: object, writing: 0, { try await object.write(data, replacing: nil, with: client) }) {
             self.activity.stored.freeGPUs = (free, now)
         }
     }
 
     /// Makes a call unless the object is in a pause, and logs the first of a series of failures.
     ///
+    /// - Parameter count: The number of log entries that the call writes; nil if it only reads.
     /// - Returns: Whether the call has succeeded.
-    private func attempt(on object: RecordObject, isWrite: Bool = true, _ call: () async throws -> Void) async -> Bool {
+    private func attempt(on object: RecordObject, writing count: Int?, _ call: () async throws -> Void) async -> Bool {
         let name: String = "\(object.namespace)/\(object.name)"
         guard self.nowMillis >= self.activity.stored.nextMillis[name] ?? .min, !Task.isCancelled else { return false }
         guard await self.queue.enter(.tidying) else { return false }
@@ -164,7 +174,8 @@ extension Controller {
             return false
         }
         self.activity.stored.failing.remove(name)
-        self.activity.stored.nextMillis[name] = isWrite ? self.nowMillis + StoredActivity.pauseMillis : nil
+        let now: Int64 = self.nowMillis
+        self.activity.stored.nextMillis[name] = count.map { now + StoredActivity.writePauseMillis(entryCount: $0) }
         return true
     }
 }
