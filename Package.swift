@@ -164,6 +164,12 @@ let package = Package(
                 "Primitives", "PrometheusClient", "SchedulingCycle", "SchedulingModel",
             ]),
         module(
+            "Operating", on: .app,
+            imports: [
+                "ClusterReading", "CommandIO", "Inspection", "KubernetesAPI", "KubernetesClient", "Primitives",
+                "SchedulingModel",
+            ]),
+        module(
             "Uninstalling", on: .app,
             imports: [
                 "ClusterImport", "ClusterReading", "CommandIO", "ControlLoop", "KubernetesAPI", "KubernetesClient",
@@ -208,8 +214,8 @@ let package = Package(
             imports: [
                 "Advising", "AuditLog", "CBuildInfo", "ChaosBatches", "ClusterHistory", "ClusterImport", "CommandIO",
                 "Comparing", "Controller", "ControllerServices", "HTTPServing", "HTTPTransport", "Inspection",
-                "KubernetesAPI", "KubernetesClient", "Primitives", "SchedulingModel", "Services", "ServingAdvisor",
-                "TraceReplay", "TraceRuns", "Uninstalling",
+                "KubernetesAPI", "KubernetesClient", "Operating", "Primitives", "SchedulingModel", "Services",
+                "ServingAdvisor", "TraceReplay", "TraceRuns", "Uninstalling",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ]),
 

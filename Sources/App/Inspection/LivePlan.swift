@@ -68,6 +68,7 @@ package struct LivePlan {
         let (prices, failure) = await KarpenterPrices.read(for: settings)
         run.livePrices = prices
         run.stops = stops
+        run.isPaused = source.isPaused
         run.autoscaler = try? await OtherAutoscaler.find(with: client)
         if settings.buysNodes, !run.request.listsQueue {
             run.liveFailures = await ReportedFailures.sentences(from: client)

@@ -1,4 +1,5 @@
 import ClusterImport
+import ClusterReading
 import CommandIO
 import KubernetesAPI
 import KubernetesClient
@@ -12,6 +13,8 @@ struct LiveSettings {
     private(set) var findings: [Finding] = []
     private(set) var isDefault: Bool = true
     private(set) var isDryRun: Bool = false
+    /// False also if the user may not read the Lease.
+    private(set) var isPaused: Bool = false
     /// Lines that say why the installed settings are not used.
     private(set) var warnings: [String] = []
     /// Lines about the installation, which do not fail `--strict`.
@@ -30,6 +33,7 @@ struct LiveSettings {
                 obstacle = "Berth is installed in \(found.map(\.namespace).joined(separator: " and "))"
             } else if let installation = found?.first {
                 self.note(installation)
+                self.isPaused = (try? await PauseMark.value(in: installation.namespace, client)) != nil
                 let name = "the ConfigMap \(installation.namespace)/berth"
                 if installation.configurationBytes.isEmpty {
                     obstacle = "found no berth.yaml in \(name)"

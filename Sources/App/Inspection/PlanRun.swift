@@ -62,6 +62,8 @@ package struct PlanRun: Sendable {
     var stops: String?
     /// Nil to look for one among the objects.
     var autoscaler: OtherAutoscaler?
+    /// Whether the cluster's controller is paused.
+    var isPaused: Bool = false
     /// Called with a description at the start of each step.
     var progress: @Sendable (String) -> Void = { _ in }
 
@@ -391,6 +393,7 @@ package struct PlanRun: Sendable {
             budgets: snapshot.budgets, pools: pools, claims: claims)
         _ = loop.apply(.leadershipGained, atMillis: 0)
         loop.use(quotaRoom: facts.quotas.byNamespace)
+        loop.use(isPaused: self.isPaused, atMillis: 0)
         for record in facts.records.results { loop.receive(record, atMillis: 0) }
         _ = loop.apply(facts.refusals.map(Event.podRefused) + [.observed(cluster)], atMillis: 0)
         guard let published = loop.published else { preconditionFailure("the control loop published no plan") }

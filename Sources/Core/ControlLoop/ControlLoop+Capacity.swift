@@ -6,6 +6,7 @@ extension ControlLoop {
     /// has at most one action in progress.
     mutating func stepCapacity(_ now: Instant) {
         guard self.isLeader, self.hasSynced else { return }
+        if self.isPaused { self.cancelScaleDowns() }
         if !self.isBlind, !self.scaleDowns.steps.isEmpty {
             self.perform(self.scaleDowns.step(self.taintWrites, self.view))
             self.perform(self.moves.step(&self.scaleDowns, self.holds, self.view))

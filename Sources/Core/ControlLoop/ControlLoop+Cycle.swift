@@ -90,7 +90,8 @@ extension ControlLoop {
             && self.cluster.nominees.isEmpty && !self.configuration.nominatesPlannedPods
         guard self.configuration.writesNominations, !isIdle else { return }
         // The closure would copy the whole loop.
-        let own: [Preemption] = plan.preemptions.isEmpty ? [] : plan.preemptions.filter(self.isCarriedOutByBerth)
+        let own: [Preemption] =
+            plan.preemptions.isEmpty || self.isPaused ? [] : plan.preemptions.filter(self.isCarriedOutByBerth)
         self.nominate(plan, preempting: own, delayed: delayed, now)
         let due: [Preemption] = own.isEmpty ? [] : self.grounds.due(among: own)
         self.evict(self.preemptions.begin(due, isBlind: self.isBlind, self.configuration, now))

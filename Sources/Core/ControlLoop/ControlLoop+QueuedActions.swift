@@ -23,7 +23,7 @@ extension ControlLoop {
         guard !self.isBlind, self.decisions[target.key]?.call.busy == action.id, let pod = self.pods[target.key] else {
             return false
         }
-        if Instant(millis: time) < since + Self.freshMillis { return true }
+        if !self.isPaused, Instant(millis: time) < since + Self.freshMillis { return true }
         let isWanted: Bool = self.grounds.stillWants([target.key: reason])
         return if case .now = self.evictions.retry(of: pod, reason, isWanted: isWanted, self.view) { true } else {
             false
@@ -36,6 +36,7 @@ extension ControlLoop {
         if case .taint(let node, let taint, isPresent: true) = action.kind, taint.key == Taint.scaleDown.key {
             return self.scaleDowns[node] != .cancelled
         }
+        if self.isPaused, case .launch(let claim) = action.kind { return self.launches[claim.token]?.isOrdered == true }
         guard let first = action.deletions.first else { return true }
         guard let claim = self.launches.token(of: first.machine).flatMap({ self.launches[$0]?.claim }) else {
             return false

@@ -48,6 +48,8 @@ public struct PublishedPlan: Sendable {
     package var bookings = ConfirmedBookings()
     package var evictionLedger: EvictionLedger?
     package var isBlind = false
+    /// See `ControlLoop.isPaused`.
+    package var isPaused: Bool = false
     /// `atMillis` in seconds since 1970.
     package var wallSeconds: Int64 = 0
     /// One record for each action that this cycle requested. In `Controller.published`: all since the previous plan.

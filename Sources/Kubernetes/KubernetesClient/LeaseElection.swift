@@ -1,4 +1,4 @@
-import KubernetesAPI
+package import KubernetesAPI
 
 /// Elects the leader among several replicas: the one that holds a Lease and renews it.
 ///
@@ -73,6 +73,9 @@ public struct LeaseElection: Sendable {
     /// Called if the lease's resource version has fallen, which shows that etcd was restored. The fence is closed by
     /// then, and `run` ends. Without a handler, the election goes on.
     package var onRestore: (@Sendable () async -> Void)?
+    /// Called with the lease's annotations each time it has been read, before it is acquired or renewed. The renewal
+    /// waits for the call.
+    package var onAnnotations: (@Sendable (JSONTree?) async -> Void)?
 
     public init(
         _ client: KubernetesClient, _ configuration: Configuration, fence: LeadershipFence = LeadershipFence(),
@@ -194,6 +197,7 @@ public struct LeaseElection: Sendable {
             guard error.status?.code == 404 else { throw error }
             return try await self.create()
         }
+        await self.onAnnotations?(lease["metadata"]?["annotations"])
         let now = ContinuousClock.now
         let seen = Self.observation(lease, at: now)
         if self.showsRestore(seen, after: before) { return Look(isHeldHere: false, seen: seen) }

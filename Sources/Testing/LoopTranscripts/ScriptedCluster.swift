@@ -22,6 +22,7 @@ struct ScriptedCluster: LoopWorld {
     /// Pods whose evictions the API server refuses.
     private var guarded: Set<PodKey> = []
     private var delaysAnalysis = false
+    private var isPaused = false
     /// The result of the analysis that is still running. As in the controller, no other one begins meanwhile.
     private var delayedAnalysis: Analysis?
     var events: [Event] = []
@@ -89,6 +90,10 @@ struct ScriptedCluster: LoopWorld {
             guard var node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
             node.labels[NodeState.driftLabel] = "true"
             self.put(node)
+        case "pause", "resume":
+            self.settle()
+            self.isPaused = line.verb == "pause"
+            self.loop.use(isPaused: self.isPaused, atMillis: self.now)
         case "ready":
             guard var pod = self.pods[PodKey(namespace: "ml", name: try line.name())] else {
                 throw line.error("unknown pod")
@@ -228,6 +233,7 @@ struct ScriptedCluster: LoopWorld {
         configuration.planner.queue.ownerLabel = "team"
         configuration.tokenPrefix = "p\(self.startCount)"
         self.loop = ControlLoop(configuration: configuration)
+        self.loop.use(isPaused: self.isPaused, atMillis: self.now)
         self.openLaunches = []
         self.delayedAnalysis = nil
         let cluster = ObservedCluster(

@@ -63,6 +63,7 @@ extension PlanReport {
         self.warnings += PlanWarning.ofReservations(published.purchases?.purchases ?? [], from: settings.pools)
         self.noteJoiningGangs()
         self.extendNewNodesToGangs()
+        if published.isPaused { self.notePause() }
     }
 
     /// A member that fits on an existing node waits for its gang's new nodes, and needs no node of its own.

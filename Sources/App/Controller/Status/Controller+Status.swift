@@ -38,7 +38,8 @@ extension Controller {
         self.write(exchange(&self.reporting.events, with: []))
         let writer = StatusWriter(
             client: self.client.fenced(by: self.election.fence), timestamp: { Timestamp.now() },
-            instance: self.options.identity, buysNodes: self.buysNodes && self.loop.hasPools)
+            instance: self.options.identity, buysNodes: self.buysNodes && self.loop.hasPools,
+            isPaused: self.loop.isPaused)
         self.reporting.round = Task {
             let (news, source) = await self.dueUpdates()
             await withTaskGroup(of: Void.self) { group in

@@ -18,6 +18,8 @@ struct StatusWriter: Sendable {
     let instance: String
     /// Whether this controller has pools to buy from. If so, other autoscalers must not buy nodes for the same pods.
     var buysNodes = false
+    /// A paused controller shows other autoscalers no further pods.
+    var isPaused: Bool = false
 
     static func isReportedAsPending(_ object: JSONValue) -> Bool {
         self.condition(of: object)?["status"]?.string == "False"
@@ -56,7 +58,9 @@ struct StatusWriter: Sendable {
         var conditions = [self.condition(update, text)]
         let pod = update.object.value
         let isBoughtFor = self.buysNodes && !update.isForOtherPools
-        if !update.isPlaced, !isBoughtFor, ObservedPodReader.namesUs(pod), ObservedPodReader.gates(of: pod).isEmpty {
+        if !update.isPlaced, !isBoughtFor, !self.isPaused, ObservedPodReader.namesUs(pod),
+            ObservedPodReader.gates(of: pod).isEmpty
+        {
             var scheduled = conditions[0]
             scheduled["type"] = "PodScheduled"
             scheduled["reason"] = "Unschedulable"

@@ -99,13 +99,3 @@ package struct CheckRun {
         return results + [guarantees]
     }
 }
-
-extension KubernetesClient {
-    /// Nil if the object does not exist.
-    func existing(_ path: ResourcePath) async throws(KubernetesError) -> JSONTree? {
-        do { return JSONTree(try await self.get(path).root) } catch {
-            guard error.status?.code == 404 else { throw error }
-            return nil
-        }
-    }
-}

@@ -1,4 +1,5 @@
 import ClusterImport
+import ClusterReading
 import CommandIO
 import KubernetesAPI
 import KubernetesClient
@@ -82,19 +83,29 @@ struct Installation {
             remedy: "name one (chart: history.storageClass), or make one the cluster's default")
     }
 
-    /// Whether a replica renews the lease. Reads it twice, so that the clocks need not agree.
+    /// Whether a replica renews the lease, and is not paused. Reads it twice, so that the clocks need not agree.
     func leaderOutcome(
         _ client: KubernetesClient, waitForRenewal: () async -> Void
     ) async throws(KubernetesError) -> CheckResult.Outcome {
         guard !self.isDryRun else { return .passed("a dry run needs none") }
-        let path = ResourcePath(
-            apiVersion: "coordination.k8s.io/v1", plural: "leases", namespace: self.namespace, name: Self.leaseName)
+        let path = PauseMark.lease(in: self.namespace)
         let before = try await client.existing(path)?["spec"]
         await waitForRenewal()
-        let after = try await client.existing(path)?["spec"]
-        if let holder = after?["holderIdentity"]?.string, !holder.isEmpty, after != before { return .passed(holder) }
-        return .init(
-            "NoLeader", "no replica renews the lease \(Self.leaseName), so gated pods wait",
-            remedy: "correct the problems above, or \(self.readLog); a new leader takes 15 seconds")
+        let lease = try await client.existing(path)
+        let holder: String = lease?["spec"]?["holderIdentity"]?.string ?? ""
+        var problems: [CheckResult.Problem] = []
+        if holder.isEmpty || lease?["spec"] == before {
+            problems.append(
+                .init(
+                    "NoLeader", "no replica renews the lease \(Self.leaseName), so gated pods wait",
+                    remedy: "correct the problems above, or \(self.readLog); a new leader takes 15 seconds"))
+        }
+        if let since = PauseMark.value(among: lease?["metadata"]?["annotations"]) {
+            problems.append(
+                .init(
+                    "Paused", "Berth is paused (\(since)), so it evicts, moves, buys and deletes nothing",
+                    remedy: "berth resume -n \(self.namespace)"))
+        }
+        return .init(problems, otherwise: holder)
     }
 }

@@ -15,7 +15,9 @@ struct Handovers {
     /// - Parameter purchases: Nil if the survey has not decided what to buy.
     /// - Complexity: A pass over the nodes for each different demand of the candidates.
     func pods(in plan: Plan, after purchases: PurchasePlan?) -> Set<PodKey> {
-        guard !self.view.isBlind, !plan.pending.isEmpty, !self.isOutOfMoney(purchases) else { return [] }
+        guard !self.view.isBlind, !self.view.isPaused, !plan.pending.isEmpty, !self.isOutOfMoney(purchases) else {
+            return []
+        }
         let unfit = Set(
             (purchases?.unserved ?? []).filter { [.noOfferingFits, .needsNoAccelerator].contains($0.reason) }.map(\.pod)
         )

@@ -14,7 +14,7 @@ extension ControlLoop {
             atSeconds: self.configuration.wallTime(at: now).seconds)
         for group in waiting { self.kept.noteChange(of: group) }
         self.notePodsChangedWithoutEvent(now)
-        if self.hasPools {
+        if self.hasPools, !self.isPaused {
             self.emptyMachines.review(since: self.kept, decided, offSpot: self.spotAvoidance.pods, view)
             decided.avoidedNodes = self.emptyMachines.avoided
             decided.pods.formUnion(decided.avoidedNodes.keys)

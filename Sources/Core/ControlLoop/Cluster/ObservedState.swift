@@ -14,6 +14,8 @@ struct ObservedState: Sendable {
     private(set) var hasSynced = false
     /// Whether the watch of pods or nodes is failing, so that this state may be outdated.
     var isBlind: Bool = false
+    /// See `ControlLoop.isPaused`.
+    var isPaused: Bool = false
     /// What the ResourceQuotas of each namespace still allow.
     var quotaRoom: [String: [ResourceName: Int64]] = [:]
     /// See `PlannerConfiguration.buyableDevices`. Only counted if there are guarantees.

@@ -124,7 +124,7 @@ struct PlannedCluster {
         if self.newNodeWaits.contains(state.key) { state.queueStanding = .awaitsNewNode }
         self.moves.apply(to: &state, self.view.now)
         if self.view.configuration.isPlacedByOthers(pod) || !pod.canUseNominatedNodes { state.mayBorrow = false }
-        if self.preemptions.isPaused(state.key, self.view.now) { state.mayPreempt = false }
+        if self.view.isPaused || self.preemptions.isPaused(state.key, self.view.now) { state.mayPreempt = false }
         return state
     }
 }

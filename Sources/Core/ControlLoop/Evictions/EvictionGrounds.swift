@@ -41,6 +41,9 @@ struct EvictionGrounds {
     }
 
     private func stillWants(_ reason: EvictionReason, for keys: [PodKey]) -> Bool {
+        if self.view.isPaused, self.view.cause(of: reason) != .reclaimedNode {
+            return reason.needsNotice && self.haveLostMembers(gangsOf: keys)
+        }
         let nodes = keys.map { self.view.pods[$0]?.state.node }
         switch reason {
         case .pinnedToLostNode(let node): return nodes.allSatisfy { $0 == nil } && self.view.nodes[node] == nil
@@ -59,6 +62,13 @@ struct EvictionGrounds {
             return self.moves.isWanted(reason, of: keys.compactMap { self.view.pods[$0]?.state }, self.holds, self.view)
         case .interrupted(let node), .gangMoves(_, let node):
             return self.view.interrupted.notices[node] != nil
+        }
+    }
+
+    /// Whether each pod's gang is below its minimum, as it is when members have exited after their notice.
+    private func haveLostMembers(gangsOf keys: [PodKey]) -> Bool {
+        Set(keys.compactMap { self.view.pods[$0]?.state }.map(self.view.gangs.gang)).allSatisfy {
+            $0.map(self.view.hasLostMinimum) ?? false
         }
     }
 

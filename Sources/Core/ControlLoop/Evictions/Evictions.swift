@@ -11,7 +11,8 @@ import SchedulingModel
 /// 5. The protections are checked once more, and all calls are made at once.
 /// 6. If a call fails after other members have gone, it is repeated, so that no half of a gang is left.
 ///
-/// Pods of a node that the cloud takes skip these steps. A blind leader makes no call.
+/// Pods of a node that the cloud takes skip these steps. A blind leader makes no call, and a paused one
+/// begins no other eviction.
 struct Evictions: Sendable {
     /// What the loop does for an eviction.
     enum Step {
@@ -96,7 +97,7 @@ struct Evictions: Sendable {
             if !view.isBlind, eviction.values.allSatisfy({ view.cause(of: $0) == .reclaimedNode }) {
                 return Self.steps(eviction, view, Step.call)
             }
-            guard !view.isBlind, Self.admit(eviction, &ledger, view) else {
+            guard !view.isBlind, !view.isPaused, Self.admit(eviction, &ledger, view) else {
                 return Self.steps(eviction, view) { .decline($1) }
             }
             let queued = self.turns.add(from: eviction, view)
@@ -143,6 +144,9 @@ struct Evictions: Sendable {
             ($0, $1.pods)
         }
     }
+
+    /// The evictions that wait for their dry runs, their notice or their Job, oldest first.
+    var uncalled: [(number: Int, pods: Eviction)] { self.prepared.sorted { $0.key < $1.key }.map { ($0, $1.pods) } }
 
     /// The evictions whose services have been warned, oldest first. Each is dropped as soon as it is no longer wanted.
     var warned: [(number: Int, pods: Eviction)] {
@@ -357,7 +361,7 @@ extension EvictionReason {
     }
 
     /// Whether `Evictions` gives the checkpoint notice.
-    fileprivate var needsNotice: Bool {
+    var needsNotice: Bool {
         switch self {
         case .consolidated, .moved, .overran, .leavesSpot, .aboveGuarantee, .replaced: true
         case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .preempted, .interrupted, .gangMoves,

@@ -281,7 +281,8 @@ struct Interruptions: Sendable {
     /// counts from when the signal is first seen.
     private mutating func takeSignals(of node: NodeState, _ view: ClusterView) {
         self.rememberNotice(node, view)
-        let signals = NodeSignal.all(of: node)
+        // A repair is Berth's own decision, so a pause withdraws it.
+        let signals = NodeSignal.all(of: node).filter { !view.isPaused || $0.source != NodeSignal.faultSource }
         // A missing signal does not count as a withdrawn notice if the node is not ready, unreachable or being scaled
         // down. During a scale-down, `NodeSignal.all` ignores Karpenter's taint.
         let isSilent = node.isDown || node.taints.contains { $0.key == Taint.scaleDown.key }

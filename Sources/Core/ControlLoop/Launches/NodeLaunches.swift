@@ -297,6 +297,8 @@ struct NodeLaunches: Sendable {
         if isNew, launch.isWanted == false || self.isOverLimit(launch.claim, view) {
             launch.claim.phase = .closing
         }
+        // An order that the provider has confirmed is followed to its end.
+        if view.cluster.isPaused, launch.claim.phase == .launching, !launch.isOrdered { launch.claim.phase = .closing }
         let isOver = launch.isOver
         if isOver, !launch.wasAsked { return self.drop(token, now) }
         launch.call.retryMillis = .min

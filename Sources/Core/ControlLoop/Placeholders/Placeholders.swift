@@ -70,12 +70,15 @@ struct Placeholders: Sendable {
 
     mutating func stepDown() { self.adopt(Placeholders()) }
 
+    /// Ends all requests. A replica that does not lead has none.
+    mutating func withdraw() { (self.records, self.statuses) = (self.records.map { _ in [:] }, [:]) }
+
     /// - Parameter hidden: Nil if the cluster has no other autoscaler.
     mutating func survey(_ hidden: HiddenWork?, _ view: ClusterView) {
-        guard let existing, !view.isBlind else { return }
+        guard let existing, !view.isBlind || view.isPaused else { return }
         let before: [Placeholder.Work: Record]? = self.records
         (self.records, self.statuses, self.givenUp) = ([:], [:], self.givenUp.filter { $0.value > view.now })
-        guard var hidden else { return }
+        guard var hidden, !view.isPaused else { return }
         var count: Int = 0
         for load in hidden.workloads {
             var record: Record = before?[load.work] ?? Record()

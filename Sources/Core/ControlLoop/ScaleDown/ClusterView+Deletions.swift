@@ -7,7 +7,8 @@ import SchedulingModel
 extension ClusterView {
     /// The claim's leaving machines that have a proof, sorted.
     func deletions(in claim: LaunchClaim) -> [MachineDeletion] {
-        claim.machines(.leaving).compactMap { machine in
+        guard !self.isPaused else { return [] }
+        return claim.machines(.leaving).compactMap { machine in
             guard let node = self.cluster.node(of: machine) else {
                 return self.isBlind ? nil : MachineDeletion(machine: machine, node: nil, proof: .unregistered)
             }
@@ -18,7 +19,7 @@ extension ClusterView {
 
     /// Why the node's machine may be deleted once the node is tainted; nil if it must stay.
     func proofForDeleting(_ node: NodeState) -> MachineDeletion.Proof? {
-        guard !self.doubts(node), !self.isInUse(node.name) else { return nil }
+        guard !self.isPaused, !self.doubts(node), !self.isInUse(node.name) else { return nil }
         if self.deadNodes.isDead(node.name, self.configuration, self.now) { return .dead }
         let notice = self.interrupted.notices[node.name]
         return notice?.isForRepair == false ? .reclaimed : .empty

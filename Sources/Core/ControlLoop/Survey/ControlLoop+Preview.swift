@@ -5,7 +5,7 @@ extension ControlLoop {
     /// What a leader would buy, for a replica that only shows it. The launches are read from their claims, and the
     /// interruptions from the nodes' taints.
     func previewPurchases(_ plan: Plan, _ snapshot: ClusterSnapshot, _ now: Instant) -> CapacityDecision {
-        guard !plan.pending.isEmpty, !self.templates.declared.isEmpty else { return CapacityDecision() }
+        guard !plan.pending.isEmpty, !self.isPaused, !self.templates.declared.isEmpty else { return CapacityDecision() }
         var loop = self
         loop.lastMillis = now
         loop.launches = loop.launches.asClaimed(loop.poolView)

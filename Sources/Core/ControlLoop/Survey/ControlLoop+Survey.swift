@@ -106,10 +106,13 @@ private struct Draft {
         _ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool
     ) throws(RefusedPlan) -> CapacityDecision {
         // 1. Free the capacity that is held without use.
-        self.add(self.loop.recovery.survey(plan, snapshot, isNews: isNews, self.view))
-        self.add(self.loop.startTimeouts.survey(self.view))
-        self.add(self.view.surveyLaunchers())
-        self.add(Borrowers.survey(plan, self.view))
+        let restarts: [Proposal] = self.loop.recovery.survey(plan, snapshot, isNews: isNews, self.view)
+        if !self.loop.isPaused {
+            self.add(restarts)
+            self.add(self.loop.startTimeouts.survey(self.view))
+            self.add(self.view.surveyLaunchers())
+            self.add(Borrowers.survey(plan, self.view))
+        }
         guard self.loop.managesNodes else {
             self.loop.recovery.noteGangsOnTheirWay(nil)
             return CapacityDecision()
@@ -120,7 +123,7 @@ private struct Draft {
         self.add([self.loop.interruptions.survey(snapshot, self.view)])
         self.loop.templates.learn(from: self.view.seenNodes(snapshot))
         self.loop.templates.learn(from: self.loop.launches.market)
-        let anchors = AnchorMoves.replicas(self.view)
+        let anchors = self.loop.isPaused ? [] : AnchorMoves.replicas(self.view)
         let anchorPods = Set(anchors.joined().map(\.key))
         let outlook = try Outlook(plan, snapshot, movingOffSpot: anchorPods, self.view)
         self.loop.recovery.noteGangsOnTheirWay(outlook)
@@ -135,6 +138,11 @@ private struct Draft {
         self.add(idle.keepNeeded(self.view))
         let fallbacks: Set<NodeName> = self.loop.emptyMachines.fallbacks(outlook, self.view)
         self.add(fallbacks.sorted().filter { self.loop.scaleDowns[$0] != nil }.map(Proposal.keep))
+        guard !self.loop.isPaused else {
+            var decision = outlook.decision(nil, self.view)
+            decision.isHiddenByNode = self.view.hidingFromKarpenter(held: promised, outlook)
+            return decision
+        }
         self.add(try idle.drain(snapshot, sparing: fallbacks, self.view))
 
         // 4. Buy for pending pods, then for the pools' minimums, then spares.

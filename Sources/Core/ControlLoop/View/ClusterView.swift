@@ -43,6 +43,9 @@ final class ClusterView: PodLocations, Sendable {
     /// See `ControlLoop.isBlind`.
     var isBlind: Bool { self.cluster.isBlind }
 
+    /// See `ControlLoop.isPaused`.
+    var isPaused: Bool { self.cluster.isPaused }
+
     /// The time in seconds since 1970.
     var wallSeconds: Int64 { self.configuration.wallTime(at: self.now).seconds }
 

@@ -18,7 +18,7 @@ extension MovesForGangs {
     ) -> GangMove? {
         var turns: SearchTurns = exchange(&self.turns, with: SearchTurns())
         let moves = view.configuration.planner.queue.moves
-        guard moves != .never, !view.isBlind else { return nil }
+        guard moves != .never, !view.isBlind, !view.isPaused else { return nil }
         let spread = plan.spreadGangs.filter { self.isWorthGathering($0, in: plan, view) }
         let queue: [QueueEntry] = self.waitingWorkloads(plan, bought, view)
         let hasOverdue = queue.contains { Self.isOverdue($0, view) }
