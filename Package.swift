@@ -360,6 +360,9 @@ let package = Package(
             "TraceReplayTests",
             imports: ["ControlLoop", "SchedulingCycle", "SchedulingModel", "TestSupport", "TraceReplay"]),
         tests(
+            "OperatingTests",
+            imports: ["CommandIO", "FakeKubernetesAPI", "KubernetesAPI", "KubernetesClient", "Operating"]),
+        tests(
             "UninstallingTests",
             imports: ["CommandIO", "FakeKubernetesAPI", "KubernetesAPI", "KubernetesClient", "Uninstalling"]),
     ],

@@ -26,7 +26,8 @@ struct Berth: AsyncParsableCommand {
         subcommands: [
             PlanCommand.self, ExplainCommand.self, QueueCommand.self, PoolsCommand.self, ControllerCommand.self,
             SimulateCommand.self, AdviseCommand.self, UsageCommand.self, AuditCommand.self, CleanupCommand.self,
-            CheckCommand.self, PauseCommand.self, ResumeCommand.self, CompareCommand.self, SnapshotCommand.self,
+            CheckCommand.self, PauseCommand.self, ResumeCommand.self, DrainCommand.self, CompareCommand.self,
+            SnapshotCommand.self,
             NamesCommand.self, WebhookCommand.self,
             VersionCommand.self,
         ])

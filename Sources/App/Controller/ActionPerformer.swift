@@ -20,6 +20,7 @@ struct ActionPerformer: Sendable {
     let instance: String
     /// For an eviction that a fault causes, the node's report.
     var fault: String?
+    var isForDrain: Bool = false
     var writes: UnwatchedWrites = UnwatchedWrites()
 
     /// - Parameters:
@@ -173,7 +174,7 @@ struct ActionPerformer: Sendable {
     ) async throws(KubernetesError) -> ActionResult {
         try await self.client.evict(target.key.namespace, target.key.name, uid: target.uid)
         // The eviction counts as successful even if the event cannot be written.
-        try? await ClusterEvent(evicted: target, reason, loss, fault: self.fault).create(
+        try? await ClusterEvent(evicted: target, reason, loss, fault: self.fault, isForDrain: self.isForDrain).create(
             with: self.client, at: self.timestamp(), by: self.instance)
         return .succeeded
     }

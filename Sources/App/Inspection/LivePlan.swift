@@ -5,7 +5,7 @@ package import CommandIO
 import FoundationEssentials
 import HTTPTransport
 import KubernetesAPI
-import KubernetesClient
+package import KubernetesClient
 import Primitives
 import SchedulingModel
 
@@ -34,7 +34,7 @@ package struct LivePlan {
         }
     }
 
-    func respond(
+    package func respond(
         from client: KubernetesClient, configurationFile: String? = nil
     ) async throws(KubernetesError) -> CommandResponse {
         var file: InputFile?

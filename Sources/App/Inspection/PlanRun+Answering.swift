@@ -6,6 +6,9 @@ import SchedulingModel
 /// Prints what was asked about a finished plan: the plan itself, the queue, or one pod, gang or node.
 extension PlanRun {
     func response(with report: PlanReport) -> CommandResponse {
+        if let drain = self.request.drain {
+            return CommandResponse(standardOutput: report.drainText(of: drain.nodes), status: .success)
+        }
         if self.request.listsQueue {
             let namespace = self.request.queueNamespace
             let isJSON = self.request.output == .json

@@ -9,7 +9,7 @@ import LoopImport
 import PlacementVerifier
 package import PlanReport
 import SchedulingCycle
-import SchedulingModel
+package import SchedulingModel
 
 /// Runs `berth plan`: reads the input and returns the text to print.
 package struct PlanRun: Sendable {
@@ -32,6 +32,9 @@ package struct PlanRun: Sendable {
         /// Whether to print the queue in place of the plan, and of which namespace; nil for all.
         private(set) var listsQueue = false
         private(set) var queueNamespace: String?
+
+        /// If set, these nodes count as drained at this time, and their forecast is printed in place of the plan.
+        package var drain: (nodes: [NodeName], seconds: Int64)?
 
         /// Asks for the output of `berth queue`.
         package mutating func listQueue(in namespace: String?) {
@@ -230,6 +233,9 @@ package struct PlanRun: Sendable {
         omissions: [String], records: ExportedRecords, objects: [ManifestObject]
     ) -> CommandResponse {
         var snapshot = self.restricted(cluster.snapshot)
+        if let drain = self.request.drain {
+            snapshot.drain(drain.nodes, by: drain.seconds, atSeconds: self.request.atSeconds)
+        }
         let (pools, findings) = NodePoolBuilder(
             configuration: settings, topology: snapshot.topology, surroundings: cluster.surroundings
         ).pools()
@@ -260,7 +266,7 @@ package struct PlanRun: Sendable {
             report.queued = cluster.queued.filter {
                 self.request.demandNamespace ?? $0.name.namespace == $0.name.namespace
             }
-            if self.request.explain == nil, ![.name, .wide].contains(self.request.output) {
+            if self.request.explain == nil, self.request.drain == nil, ![.name, .wide].contains(self.request.output) {
                 report.estimatePacking(ReportSettings(settings, pools: pools))
             }
             if !published.plan.pending.isEmpty {

@@ -19,7 +19,11 @@ extension PlanReport {
         // That warning is about other work, or repeats the lines about the stop.
         let (node, market, onlyReplica) = Self.serviceWarnings
         let warnings = self.warningSection(
-            style, without: [Self.spotWarning, Self.driftWarning, Self.keptMachineWarning, node, market, onlyReplica])
+            style,
+            without: [
+                Self.spotWarning, Self.driftWarning, Self.drainWarning, Self.keptMachineWarning, node, market,
+                onlyReplica,
+            ])
         return (warnings.isEmpty ? [] : warnings + [""]) + lines
     }
 

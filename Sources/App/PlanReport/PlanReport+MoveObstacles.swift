@@ -29,7 +29,7 @@ extension PlanReport {
 }
 
 extension MoveObstacle {
-    fileprivate var text: String {
+    var text: String {
         switch self {
         case .protected(.doNotDisrupt): "its workload has an annotation that forbids disruption"
         case .protected(.notPreemptible): "its workload is not preemptible"

@@ -19,6 +19,7 @@ extension PlanReport {
         let machine: NodeMachine? = self.fleet?.machines(of: [node]).first
         var lines = ["Node \(name)"] + Self.facts(of: node, machine) + Self.history(of: node) + self.podTable(on: name)
         lines += self.reservations(of: name)
+        if node.drainSeconds != nil { lines += ["", "Drain"] + self.drainLines(of: [node]) }
         for gang in self.impairedGangs where gang.members.contains(where: { $0.node == name }) {
             lines += self.impairment(of: gang.gang, TableStyle())
         }
@@ -26,7 +27,7 @@ extension PlanReport {
         if let kept = self.keptNodes.first(where: { $0.node == name }) {
             lines += ["", "Unused, but not scaled down:"]
             lines += kept.reasons.map { "  \($0.rule.rawValue): \($0.text)" }
-        } else {
+        } else if node.drainSeconds == nil {
             lines += self.moveLines { $0.node == name }
         }
         return SafeText.lines(lines)
@@ -56,6 +57,10 @@ extension PlanReport {
     /// How Berth uses the node for new accelerator pods.
     private static func use(of node: NodeState, _ transition: NodeTransition?) -> String {
         if node.isClosed { return node.health.state == .healthy ? "no new ones: the node is cordoned" : "no new ones" }
+        if let seconds = node.drainSeconds {
+            return seconds == NodeDeparture.whenFree
+                ? "no new ones: the node is drained" : "those that end by \(WaitText.time(seconds)), resume or serve"
+        }
         if let transition, transition.kind != .starting { return "no new ones" }
         if node.healthFacts.pauses.contains(where: { $0.isActive && $0.scope == .devices }) {
             return "paused for pods like those that the kubelet refused"

@@ -1,19 +1,18 @@
-import SchedulingModel
+package import SchedulingModel
 
 extension PlanReport {
     private static let pauseCode: String = "Paused"
 
     package var isPaused: Bool { self.warnings.contains { $0.code == Self.pauseCode } }
 
-    /// Says that Berth is paused: as the first warning, and to each pod that an eviction or a purchase might help.
-    package mutating func notePause() {
+    /// Says that Berth is paused: as the first warning, and in the reasons of these pods.
+    package mutating func notePause(to pods: [PodKey]) {
         let message: String =
             "Berth is paused: it places work on free GPUs, but evicts, moves, buys and deletes nothing, and does not "
             + "replace reclaimed nodes. An administrator ends that with berth resume"
         self.warnings.insert(PlanWarning(code: Self.pauseCode, message: message), at: 0)
-        for pending in self.plan.pending
-        where pending.reason.isForLackOfNodes || [.aboveGuarantee, .pinnedNodeUnavailable].contains(pending.reason) {
-            self.hiddenPods[pending.pod] = "Berth is paused, so it evicts nothing and gets no new node for the pod"
+        for pod in pods {
+            self.hiddenPods[pod] = "Berth is paused, so it evicts nothing and gets no new node for the pod"
         }
     }
 }

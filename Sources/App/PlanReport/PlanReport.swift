@@ -37,6 +37,8 @@ public struct PlanReport: Sendable {
     /// Bought nodes that are unused but not scaled down.
     public var keptNodes: [KeptNode] = []
     package var moveObstacles: [PodKey: MoveObstacle] = [:]
+    /// The pods that would leave a drained node if another node were ready.
+    package var podsWithoutDestination: Set<PodKey> = []
     /// Nodes that have joined the cluster but are still starting, by the pod that they are for.
     public var startingNodes: [PodKey: NodeName] = [:]
     /// Pods that Berth released to a node and that their scheduler has not bound yet.

@@ -5,6 +5,7 @@ extension ReasonText {
     func sentence(for rejection: RejectionReason) -> String {
         switch rejection {
         case .untoleratedTaint(let taint):
+            if let seconds = taint.drainSeconds { return "the node is " + Self.drain(atSeconds: seconds) }
             switch rejection.code {
             case .nodeUnschedulable: return "the node is cordoned"
             case .nodeNotReady: return "the node is not ready (\(Self.text(of: taint)))"

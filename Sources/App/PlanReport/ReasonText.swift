@@ -300,6 +300,11 @@ struct ReasonText: Sendable {
         }
         for case .untoleratedTaint(let taint) in pending.evidence.bestNodeReasons {
             let count = self.nodeCountByTaint[taint] ?? 0
+            if let seconds = taint.drainSeconds {
+                return
+                    "\(count) of \(AmountText.count(self.snapshot.nodes.count, "node")) \(count == 1 ? "is" : "are") "
+                    + Self.drain(atSeconds: seconds)
+            }
             return "taint \(Self.text(of: taint)) is not tolerated"
                 + " (\(count) of \(AmountText.count(self.snapshot.nodes.count, "node")))"
         }

@@ -113,7 +113,7 @@ package struct CleanupRun: Sendable {
         return []
     }
 
-    /// Karpenter's NodeClaims. Empty if there is no Karpenter, or if Berth may only be paused and manage its nodes again.
+    /// Karpenter's NodeClaims. Empty if there is no Karpenter, or if Berth may only be a dry run, and manage its nodes again.
     private func nodeClaimsAfterUninstall(
         _ leases: [ManifestObject], _ client: KubernetesClient
     ) async throws(KubernetesError) -> [ManifestObject] {

@@ -25,7 +25,7 @@ struct CleanupStep {
 
     /// The keys of the taints that this release or an earlier one puts on nodes.
     private static let taintKeys = Set(Taint.renamedKeys.keys).union([
-        Taint.scaleDown.key, Taint.interruptionKey, Taint.kept.key,
+        Taint.scaleDown.key, Taint.interruptionKey, Taint.kept.key, Taint.drainedKey,
     ])
 
     /// Nil if there is nothing to remove. A pod that has a node keeps its pin and its annotations, which do no harm.

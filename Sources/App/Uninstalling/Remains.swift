@@ -31,7 +31,8 @@ enum Remains {
     static func policies(_ bindings: [String]) -> [String] {
         let names = ["berth-hold-gangs", "berth-kueue", "berth-pack-gpus"].filter { bindings.contains($0) }
         guard !names.isEmpty else { return [] }
-        let heading = "An admission policy still gates new pods. Pause or uninstall Berth, or run this before cleanup:"
+        let heading =
+            "An admission policy still gates new pods. Uninstall Berth, make it a dry run, or run this before cleanup:"
         return ["", heading, "  kubectl delete mutatingadmissionpolicybinding " + names.joined(separator: " ")]
     }
 
@@ -39,7 +40,7 @@ enum Remains {
     static func webhook(in namespace: String) -> [String] {
         [
             "",
-            "The Deployment berth-webhook still gates new pods. Pause or uninstall Berth, or run this before cleanup:",
+            "The Deployment berth-webhook still gates new pods. Uninstall Berth, make it a dry run, or run this before cleanup:",
             "  kubectl -n \(namespace) scale deployment berth-webhook --replicas=0",
         ]
     }

@@ -90,7 +90,7 @@ public enum EvictionReason: Hashable, Sendable {
     /// The pod, or another member of its gang, borrowed reserved capacity and its loan has ended. The
     /// value is the first pod for which the capacity is reserved.
     case overran(for: PodKey)
-    /// The pod, or another member of its gang, runs on this node, whose cheaper replacement has joined.
+    /// The pod, or another member of its gang, runs on this node, which is drained or replaced.
     case replaced(NodeName)
     /// The market reclaims machines, and all replicas of the pod's service run on spot. The successor gets another node.
     case leavesSpot(NodeName)

@@ -14,7 +14,10 @@ extension ControlLoop {
         if !self.interruptions.isIdle { self.perform(self.interruptions.step(self.view)) }
         self.stepEvictions(now)
         self.stepLaunches(now)
-        if self.configuration.taintsNodes, !self.taintWrites.isIdle(self.launches, self.scaleDowns, self.interrupted) {
+        if self.configuration.taintsNodes,
+            !self.cluster.leavingNodes.isEmpty
+                || !self.taintWrites.isIdle(self.launches, self.scaleDowns, self.interrupted)
+        {
             self.perform(self.taintWrites.step(self.view, &self.outbox))
         }
         self.checkpointMarks.step(&self.outbox, now)
@@ -49,8 +52,10 @@ extension ControlLoop {
         }
     }
 
-    /// Whether the loop has any nodes to manage: there is a pool, a launch or an interruption notice.
-    var managesNodes: Bool { self.hasPools || !self.launches.all.isEmpty || !self.interrupted.isEmpty }
+    /// Whether the loop has any nodes to manage: there is a pool, a launch, an interruption notice or a drain.
+    var managesNodes: Bool {
+        self.hasPools || !self.launches.all.isEmpty || !self.interrupted.isEmpty || !self.cluster.leavingNodes.isEmpty
+    }
 
     /// On becoming leader: adopts the launch claims, requests the provider's machine lists, and reads the interruption
     /// signals of all nodes.
@@ -80,7 +85,9 @@ extension ControlLoop {
         let nodes =
             self.managesNodes
             ? [self.purchasing.nextSurvey, self.moves.emptying.nextSurvey, self.moves.replacements.nextSurvey] : []
+        let drains: [Instant] = self.cluster.leavingNodes.isEmpty ? [] : self.view.departureDeadlines(after: time)
         return (nodes + [self.recovery.nextSurvey(after: time)]).compactMap(\.self) + self.placeholders.deadlines
+            + drains
     }
 
     /// The times at which `stepCapacity` has work to do. That work needs no scheduling cycle.

@@ -47,6 +47,8 @@ public struct CheckpointMark: Hashable, Sendable {
     package var fault: String?
     /// Set if the node stays, and Berth evicts the pod for this reason.
     package var eviction: EvictionReason?
+    /// Whether an operator's drain causes that eviction.
+    package var isForDrain: Bool = false
     /// Set if the pod's service loses its last ready replica: the pod for which a guarantee is taken back.
     package var stopsServiceFor: PodTarget?
 

@@ -35,6 +35,8 @@ public struct PublishedPlan: Sendable {
     package var gangMoves: [GangMove] = []
     /// Why running pods are not moved.
     package var moveObstacles: [PodKey: MoveObstacle] = [:]
+    /// The pods that would leave a drained node if another node were ready. Empty on a replica that does not lead.
+    package var podsWithoutDestination: Set<PodKey> = []
     /// The replicas that stay off spot, because the market reclaims machines.
     package var anchors: Set<PodKey> = []
     /// Empty on a replica that does not lead.

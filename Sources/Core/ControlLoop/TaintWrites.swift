@@ -75,6 +75,13 @@ struct TaintWrites: Sendable {
                 }
             }
         }
+        for node in view.cluster.leavingNodes.sorted().compactMap({ view.nodes[$0] }) {
+            let wanted: Taint? = node.drainSeconds.map { .drained(bySeconds: $0, atSeconds: view.wallSeconds) }
+            guard case let present = node.taints.first(where: { $0.key == Taint.drainedKey }), present != wanted,
+                let taint = wanted ?? present
+            else { continue }
+            self.write(taint, on: node.name, isPresent: wanted != nil, &outbox, view.now)
+        }
         self.isHiddenByNode = self.isHiddenByNode.filter { view.nodes[$0.key]?.isHiddenFromKarpenter == !$0.value }
         for (name, isHidden) in self.isHiddenByNode.sorted(by: { $0.key < $1.key }) {
             self.write(.kept, on: name, isPresent: isHidden, &outbox, view.now)

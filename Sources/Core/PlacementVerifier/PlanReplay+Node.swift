@@ -21,7 +21,9 @@ extension PlanReplay {
         let (constraints, state) = (self.constraints(of: pod).value, self.snapshot.nodes[node])
         var kinds: [Violation.Kind] = []
         for taint in state.taints where taint.effect != .preferNoSchedule {
-            if !constraints.tolerations.contains(where: { $0.tolerates(taint) }) {
+            if let seconds = taint.drainSeconds {
+                if seconds < constraints.earliestDrainSeconds { kinds.append(.untoleratedTaint(taint)) }
+            } else if !constraints.tolerations.contains(where: { $0.tolerates(taint) }) {
                 kinds.append(.untoleratedTaint(taint))
             }
         }

@@ -77,7 +77,8 @@ extension PlanReplay {
         }
         guard constraint.honorsNodeTaints else { return true }
         return self.snapshot.nodes[node].taints.allSatisfy { taint in
-            taint.effect == .preferNoSchedule || pod.tolerations.contains { $0.tolerates(taint) }
+            taint.effect == .preferNoSchedule || taint.drainSeconds != nil
+                || pod.tolerations.contains { $0.tolerates(taint) }
         }
     }
 

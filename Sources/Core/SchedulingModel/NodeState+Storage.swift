@@ -16,6 +16,7 @@ extension NodeState {
         var creationSeconds: Int64 = 0
         var notReadySinceSeconds: Int64 = 0
         var endSeconds: Int64?
+        var drainSeconds: Int64?
         var reservedPorts: [HostPort] = []
         var volumeLimits: [String: Int] = [:]
         var declaredFeatures: Set<String> = []

@@ -317,6 +317,8 @@ public struct SchedulingConstraints: Hashable, Sendable {
     package var avoidsProbation = false
     /// Whether the pod stays off spot nodes, as if by its node affinity. Only the control loop sets this.
     package var avoidsSpot = false
+    /// The pod may start on a drained node only if the drain's time is not earlier. Only the control loop sets this.
+    package var earliestDrainSeconds: Int64 = .max
     /// The pod's controller, if a `RefusalPause` concerns only its pods. Only the control loop sets this.
     package var refusedController: ControllerKey?
     /// The extended resources of each container that requests any, in order. Nil unless several containers do.
@@ -366,9 +368,16 @@ public struct SchedulingConstraints: Hashable, Sendable {
     /// The first hard taint of `node` that the pod does not tolerate.
     public func untoleratedTaint(of node: NodeState) -> Taint? { node.taints.first(where: self.refuses) }
 
+    /// Leaves out drains. A topology spread must count the nodes that kube-scheduler counts.
+    package func toleratesTaints(of node: NodeState) -> Bool {
+        !node.taints.contains { self.refuses($0) && $0.drainSeconds == nil }
+    }
+
     /// Whether the taint prevents the pod from running on the node.
     public func refuses(_ taint: Taint) -> Bool {
-        taint.isHard && !self.tolerations.contains { $0.tolerates(taint) }
+        guard taint.isHard else { return false }
+        if let seconds = taint.drainSeconds { return seconds < self.earliestDrainSeconds }
+        return !self.tolerations.contains { $0.tolerates(taint) }
     }
 }
 

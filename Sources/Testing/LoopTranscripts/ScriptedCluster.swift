@@ -90,6 +90,11 @@ struct ScriptedCluster: LoopWorld {
             guard var node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
             node.labels[NodeState.driftLabel] = "true"
             self.put(node)
+        case "drain":
+            guard var node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
+            let time: Int64? = try line.integer("in").map { self.wallSeconds + Int64($0) }
+            node.drainSeconds = line.flag("undo") ? nil : time ?? NodeDeparture.whenFree
+            self.put(node)
         case "pause", "resume":
             self.settle()
             self.isPaused = line.verb == "pause"

@@ -32,6 +32,7 @@ extension Controller {
             var loss: JobLosses.Loss?
             if case .evict(_, let reason) = action.kind {
                 performer.fault = self.loop.fault(behind: reason)
+                performer.isForDrain = self.loop.isDrain(behind: reason)
                 if !action.isDryRun { loss = self.loop.jobLoss(of: key) }
                 self.expectStop(by: action, loss: loss)
             }

@@ -49,6 +49,7 @@ extension PlanReport {
         }
         self.atSeconds = published.wallSeconds
         self.moveObstacles = published.moveObstacles
+        self.podsWithoutDestination = published.podsWithoutDestination
         self.warnings = self.healthWarnings + self.nodeEndWarnings + self.driftWarnings
         self.keptNodes = published.keptNodes
         self.startingNodes = published.startingNodes
@@ -63,7 +64,13 @@ extension PlanReport {
         self.warnings += PlanWarning.ofReservations(published.purchases?.purchases ?? [], from: settings.pools)
         self.noteJoiningGangs()
         self.extendNewNodesToGangs()
-        if published.isPaused { self.notePause() }
+        if published.isPaused {
+            let helped: [PendingPod] = published.plan.pending.filter {
+                $0.reason.isForLackOfNodes || [.aboveGuarantee, .pinnedNodeUnavailable].contains($0.reason)
+            }
+            self.notePause(to: helped.map(\.pod))
+        }
+        self.warnings += self.drainWarnings
     }
 
     /// A member that fits on an existing node waits for its gang's new nodes, and needs no node of its own.

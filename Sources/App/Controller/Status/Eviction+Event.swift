@@ -8,11 +8,15 @@ extension ClusterEvent {
     /// - Parameters:
     ///   - loss: What the eviction means for the pod's Job.
     ///   - fault: The report of the interrupted node, if the cause is a fault and not the cloud.
-    init(evicted target: PodTarget, _ reason: EvictionReason, _ loss: JobLosses.Loss? = nil, fault: String? = nil) {
+    init(
+        evicted target: PodTarget, _ reason: EvictionReason, _ loss: JobLosses.Loss? = nil, fault: String? = nil,
+        isForDrain: Bool = false
+    ) {
         let isPreempted = if case .preempted = reason { true } else { false }
         self.init(
             apiVersion: "v1", kind: "Pod", namespace: target.key.namespace, name: target.key.name, uid: target.uid,
-            reason: isPreempted ? "Preempted" : "Evicted", note: reason.sentence(fault: fault) + (loss?.sentence ?? ""),
+            reason: isPreempted ? "Preempted" : "Evicted",
+            note: reason.sentence(fault: fault, isForDrain: isForDrain) + (loss?.sentence ?? ""),
             isWarning: true, action: "Evicting")
     }
 
@@ -78,12 +82,12 @@ extension CheckpointMark {
             self.comesBack
             ? "is stopped by its cloud for maintenance and restarts afterwards" : "is reclaimed by its cloud"
         let what = self.fault.map { "reports \($0)" } ?? byCloud
-        return self.eviction?.sentence(fault: nil) ?? "node \(self.node) \(what)"
+        return self.eviction?.sentence(fault: nil, isForDrain: self.isForDrain) ?? "node \(self.node) \(what)"
     }
 }
 
 extension EvictionReason {
-    func sentence(fault: String?) -> String {
+    func sentence(fault: String?, isForDrain: Bool = false) -> String {
         func cause(_ node: NodeName) -> String {
             fault.map { "node \(node) reports \($0)" } ?? "the cloud reclaims node \(node)"
         }
@@ -105,6 +109,8 @@ extension EvictionReason {
             "its namespace holds more GPUs than its guarantee, and namespace \(holder.namespace) needs its own back"
         case .interrupted(let node): cause(node)
         case .consolidated(let node): "node \(node) is scaled down: its pods fit on other nodes at a lower price"
+        case .replaced(let node) where isForDrain:
+            "an operator drains node \(node); another node is kept for the pod's replacement"
         case .replaced(let node): "node \(node) is replaced, to save money or because it has drifted"
         case .leavesSpot(let node):
             "the cloud reclaims spot machines like node \(node), so one replica of the service moves off spot"

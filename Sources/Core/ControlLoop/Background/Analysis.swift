@@ -43,6 +43,7 @@ package struct Analysis: Sendable {
         published.launchFailures = capacity.launchFailures
         published.moveObstacles = self.moveObstacles
         published.anchors = self.anchors
+        published.podsWithoutDestination = capacity.podsWithoutDestination
         published.isPaused = view.isPaused
         published.placeholders = view.placeholders.statuses
         published.gangMoves = capacity.gangMove.map { [$0] } ?? moves

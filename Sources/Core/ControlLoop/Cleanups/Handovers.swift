@@ -69,7 +69,7 @@ struct Handovers {
             FreeCapacity(on: node, beside: []).fits(pod)
         else { return false }
         let sharesCard = node.devicePools.contains { $0.kind != .exclusive && pod.requests[$0.resource] > 0 }
-        if isForbidden || sharesCard { return true }
+        if isForbidden || sharesCard || node.drainSeconds != nil { return true }
         let isAvoided = pod.avoids(node) || node.numa != nil
         return isAvoided && FreeCapacity(on: node, beside: self.view.pods(on: node.name)).fits(pod)
     }

@@ -64,6 +64,8 @@ extension ControlLoop {
         (facts.standIns, facts.restartedGangs) = (self.holds.standIns(view), self.holds.restartedGangs)
         if !self.launches.table.holdingTokens.isEmpty { self.addLaunchHolds(to: &facts, view) }
         facts.pods.formUnion(facts.restartedGangs.keys.flatMap(view.stayingMembers).map(\.state.key))
+        facts.drains = DrainRule(view)
+        if facts.drains.isActive { facts.standIns = facts.standIns.mapValues(facts.drains.admitting) }
         facts.probation = self.precautions.probation
         facts.probation.isActive = self.health.hasProbation
         facts.pausedControllers = self.pausedControllers

@@ -64,6 +64,9 @@ extension KeptSnapshot {
         pods.formUnion(Array(before.standIns.keys) + decided.standIns.keys)
         pods.formUnion(decided.probation.affectedPods(since: before.probation, in: planned.view.cluster))
         pods.formUnion(before.idlePods.symmetricDifference(decided.idlePods))
+        if before.drains != decided.drains {
+            pods.formUnion(planned.view.pods.values.lazy.filter { $0.state.node == nil }.map(\.state.key))
+        }
         let controllers = before.pausedControllers.symmetricDifference(decided.pausedControllers)
         if !controllers.isEmpty {
             pods.formUnion(

@@ -79,6 +79,7 @@ struct DecidedFacts {
     /// See `EmptyMachines.avoided`.
     var avoidedNodes: [PodKey: [NodeName]] = [:]
     var probation = Probation()
+    var drains: DrainRule = DrainRule()
     /// See `RefusalMemory.pausedControllers`.
     var pausedControllers: Set<ControllerKey> = []
     /// See `IdleHolders.pods`.

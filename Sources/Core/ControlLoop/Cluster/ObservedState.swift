@@ -22,6 +22,8 @@ struct ObservedState: Sendable {
     var buyableDevices: [BuyableDevices] = []
     private(set) var terminations = PodTimeline()
     var owners: Owners = Owners()
+    /// The nodes that are drained or have drifted, or that still have the taint of a drain.
+    private(set) var leavingNodes: Set<NodeName> = []
 
     /// The node of each cloud machine, for the nodes whose machine ID is known.
     private(set) var nodeByMachine: [MachineID: NodeName] = [:]
@@ -88,15 +90,22 @@ struct ObservedState: Sendable {
     /// Replaces the nodes, groups and topology with those of a full list. The caller updates the pods and budgets.
     mutating func replace(by cluster: ObservedCluster) {
         self.nodes = Dictionary(cluster.nodes.map { ($0.name, $0) }) { $1 }
+        self.leavingNodes = Set(self.nodes.values.lazy.filter(\.isLeaving).map(\.name))
         self.gangs = GangDirectory(cluster.groups)
         self.topology = cluster.topology
         self.hasSynced = true
     }
 
     /// - Returns: Whether the node has changed.
-    mutating func take(_ node: NodeState) -> Bool { self.nodes.updateValue(node, forKey: node.name) != node }
+    mutating func take(_ node: NodeState) -> Bool {
+        if node.isLeaving { self.leavingNodes.insert(node.name) } else { self.leavingNodes.remove(node.name) }
+        return self.nodes.updateValue(node, forKey: node.name) != node
+    }
 
-    mutating func remove(_ node: NodeName) { self.nodes[node] = nil }
+    mutating func remove(_ node: NodeName) {
+        self.nodes[node] = nil
+        self.leavingNodes.remove(node)
+    }
 
     mutating func take(_ pod: ObservedPod, _ now: Instant) {
         let key = pod.state.key
@@ -154,6 +163,12 @@ struct ObservedState: Sendable {
     mutating func take(_ topology: Topology) { self.topology = topology }
 
     mutating func take(_ budgets: [DisruptionBudget]) { self.budgets = budgets }
+}
+
+extension NodeState {
+    fileprivate var isLeaving: Bool {
+        self.departure.plannedSeconds != nil || self.taints.contains { $0.key == Taint.drainedKey }
+    }
 }
 
 extension PodState {

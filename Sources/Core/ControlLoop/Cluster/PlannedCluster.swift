@@ -34,7 +34,7 @@ struct PlannedCluster {
     func state(of group: PodGroup) -> PodGroup { self.topologyWaits.planned(group, among: self.view.gangs) }
 
     func state(of node: NodeState) -> NodeState {
-        var node = node
+        var node = DrainRule.planned(node)
         if !self.decided.endSecondsByMachine.isEmpty, node.endSeconds == nil, let machine = node.machine {
             node.endSeconds = self.decided.endSecondsByMachine[machine]
         }
@@ -72,6 +72,7 @@ struct PlannedCluster {
         if state.node == nil, let nodes = self.decided.avoidedNodes[state.key] { state = state.avoiding(nodes) }
         self.decided.probation.restrict(&state, in: self.view.groups)
         state.markRefused(ifAmong: self.decided.pausedControllers)
+        if self.decided.drains.isActive { state = self.decided.drains.admitting(state) }
         return self.withPreemptionFacts(state, pod)
     }
 

@@ -58,6 +58,7 @@ extension ControlLoop {
                 guard let node = pod.state.node else { continue }
                 var mark = CheckpointMark(node: node, byMillis: self.configuration.wallTime(at: time).millis)
                 mark.eviction = reason
+                mark.isForDrain = self.isDrain(behind: reason)
                 if stopsService, case .aboveGuarantee(let holder) = reason {
                     mark.stopsServiceFor = self.pods[holder]?.target
                 }

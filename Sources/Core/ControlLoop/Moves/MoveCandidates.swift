@@ -37,29 +37,43 @@ struct MoveCandidates {
             let obstacle: MoveObstacle? =
                 switch kind {
                 case .protection: self.protection(of: pods, for: purpose)
-                case .keptNode: self.view.obstacle(onNodesOf: pods, allowsDrift: purpose == .drift)
+                case .keptNode: self.view.obstacle(onNodesOf: pods, allowsDrift: purpose == .drift || purpose == .drain)
                 case .poolBudget: self.budgetsAllow(nodes ?? pods.compactMap(\.node), for: purpose) ? nil : .poolBudget
                 case .quota: self.view.quotasAllowSuccessors(of: pods) ? nil : .quota
                 case .rest: self.rest(of: pods, for: purpose)
-                case .otherScheduler: pods.allSatisfy(self.placesSuccessor) ? nil : .otherScheduler
+                case .otherScheduler:
+                    pods.allSatisfy { self.placesSuccessor(of: $0) || purpose == .drain && !self.mayReturn($0) }
+                        ? nil : .otherScheduler
                 }
             if let obstacle { return obstacle }
         }
         return nil
     }
 
-    /// For reports: the obstacles of the pods on bought nodes, and of those that could move for a gang.
+    /// For reports: the obstacles of the pods on bought or leaving nodes, and of those that could move for a gang.
     func obstacles() -> [PodKey: MoveObstacle] {
         let bought: Set<NodeName> = self.view.boughtNodes
         var obstacles: [PodKey: MoveObstacle] = [:]
         var shared: [StandIn.Workload: MoveObstacle?] = [:]
+        let left: [NodeName] = self.view.cluster.leavingNodes.filter { name in
+            self.view.nodes[name].map { $0.drainSeconds != nil || self.view.isVacated($0) } == true
+        }
+        let drained: Set<PodKey> = Set(self.view.podsRestarting(on: left).map(\.state.key))
         let running: [PodState] = self.view.pods.values.map(\.state).filter {
-            $0.node.map(bought.contains) == true && !$0.isDaemonOrStaticPod || MovesForGangs.resumes($0, self.view)
+            $0.node.map(bought.contains) == true && !$0.isDaemonOrStaticPod || drained.contains($0.key)
+                || MovesForGangs.resumes($0, self.view)
         }
         for pod in self.view.stayingPods(running.map(\.key).sorted()) {
             let purpose: MovePurpose =
-                self.view.isOnDriftedNode(pod) ? .drift : pod.node.map(bought.contains) == true ? .cheaperNodes : .gang
+                drained.contains(pod.key)
+                ? .drain
+                : self.view.isOnDriftedNode(pod)
+                    ? .drift : pod.node.map(bought.contains) == true ? .cheaperNodes : .gang
             let workload: StandIn.Workload = StandIn.Workload(of: pod, self.view.gangs)
+            if purpose == .drain, pod.group == nil {
+                obstacles[pod.key] = self.obstacle(to: [pod], for: purpose)
+                continue
+            }
             // One member answers for a gang or a service, or the time would be quadratic.
             let obstacle: MoveObstacle? =
                 self.view.obstacle(onNodesOf: [pod])
@@ -101,6 +115,14 @@ struct MoveCandidates {
         return end > self.view.now ? .rest(untilSeconds: self.view.configuration.wallTime(at: end).seconds) : nil
     }
 
+    /// Whether the pod's node is to be left, and no taint keeps kube-scheduler from putting the successor there.
+    private func mayReturn(_ pod: PodState) -> Bool {
+        guard let node = pod.node.flatMap({ self.view.nodes[$0] }), node.departure.plannedSeconds != nil else {
+            return false
+        }
+        return pod.constraints.untoleratedTaint(of: node) == nil
+    }
+
     private func placesSuccessor(of pod: PodState) -> Bool {
         self.view.configuration.foreignPods == nil
             ? self.view.pods[pod.key]?.wasPlacedByUs == true : pod.succession == .placedByBerth
@@ -109,11 +131,11 @@ struct MoveCandidates {
 
 extension ClusterView {
     func obstacle(onNodesOf pods: [PodState], allowsDrift: Bool = true) -> MoveObstacle? {
-        lazy var isDrifted: Bool = allowsDrift && pods.contains(where: self.isOnDriftedNode)
+        lazy var mustLeave: Bool = allowsDrift && pods.contains(where: self.isOnLeavingNode)
         for node in pods.compactMap({ $0.node.flatMap { self.nodes[$0] } }) {
             if node.refusesDisruption { return .keptNode }
             guard let pool = self.claim(of: node)?.pool else { continue }
-            if self.templates.pool(named: pool)?.movesPods != true, !isDrifted { return .whenEmpty }
+            if self.templates.pool(named: pool)?.movesPods != true, !mustLeave { return .whenEmpty }
         }
         return nil
     }

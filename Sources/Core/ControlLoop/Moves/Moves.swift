@@ -56,6 +56,12 @@ struct Moves: Sendable {
             self.forGangs.begin(room, view)
             holds.keep(move.places, view)
             return [.requestCycle] + evict { _ in .moved(for: room.gang) }
+        case .drain:
+            // Members on nodes that stay name the node for whose sake they go.
+            let left: [NodeName] = pods.compactMap(\.node).filter { view.nodes[$0].map(view.isVacated) == true }
+            guard let first = left.first else { return [] }
+            holds.keep(move.places, forPodsEvictedAt: noticeEnd, view)
+            return [.requestCycle] + evict { .replaced(left.contains($0) ? $0 : first) }
         case .offSpot:
             pause(pods, forMillis: Self.servicePauseMillis)
             holds.keep(move.places, view)
@@ -78,12 +84,14 @@ struct Moves: Sendable {
         // The successors of earlier turns use a service's quota for a moment.
         guard view.obstacle(onNodesOf: pods) == nil, view.quotasAllowSuccessors(of: pods.filter { $0.replica == nil }),
             destinations.allSatisfy({ view.nodes[$0]?.isClosed == false && view.interrupted.notices[$0] == nil }),
-            !destinations.contains(where: view.scaleDowns.isReplaced)
+            !destinations.contains(where: view.scaleDowns.isReplaced),
+            destinations.allSatisfy({ view.nodes[$0]?.drainSeconds == nil })
         else { return false }
         guard Self.haveRoom(pods, holds, view) else { return false }
         if case .moved(let gang) = reason { return self.forGangs.isMoving(for: gang, view.now) }
         guard let node = reason.vacatedNode else { return !view.launches.market.reclaiming.isEmpty }
-        return view.scaleDowns[node]?.movesPods == true || view.interrupted.notices[node] != nil
+        if view.scaleDowns[node]?.movesPods == true || view.interrupted.notices[node] != nil { return true }
+        return view.nodes[node].map(view.isVacated) == true
     }
 
     /// Whether the kept nodes still have the amounts that the successors request. Another scheduler may have put a pod there.

@@ -125,7 +125,8 @@ private struct Draft {
         self.loop.templates.learn(from: self.loop.launches.market)
         let anchors = self.loop.isPaused ? [] : AnchorMoves.replicas(self.view)
         let anchorPods = Set(anchors.joined().map(\.key))
-        let outlook = try Outlook(plan, snapshot, movingOffSpot: anchorPods, self.view)
+        let drains = DrainMoves(self.view)
+        let outlook = try Outlook(plan, snapshot, movingOffSpot: anchorPods, drains: drains, self.view)
         self.loop.recovery.noteGangsOnTheirWay(outlook)
 
         // 3. Keep the launches and nodes that are needed, and give up the idle ones.
@@ -143,6 +144,7 @@ private struct Draft {
             decision.isHiddenByNode = self.view.hidingFromKarpenter(held: promised, outlook)
             return decision
         }
+        self.add(DrainMoves.scaleDowns(self.view))
         self.add(try idle.drain(snapshot, sparing: fallbacks, self.view))
 
         // 4. Buy for pending pods, then for the pools' minimums, then spares.
@@ -157,18 +159,23 @@ private struct Draft {
         let kept = self.loop.purchasing.fillUp(minimums, keepsWarm: isDecided, self.view)
         self.add(kept)
         // Spares must not use up a limit that keeps pods waiting.
+        let moving: Set<PodKey> = anchorPods.union(drains.pods)
         let isLimited =
             purchases?.unserved.contains {
-                ($0.reason == .spendLimitReached || !$0.fullPools.isEmpty) && !anchorPods.contains($0.pod)
+                ($0.reason == .spendLimitReached || !$0.fullPools.isEmpty) && !moving.contains($0.pod)
             } ?? false
         let spared = isDecided && !isLimited ? self.loop.purchasing.buy(spares, self.view) : []
         self.add(spared)
         for case .buy(let purchase, _) in kept + spared { purchases = (purchases ?? PurchasePlan()).adding([purchase]) }
 
-        // 5. Move replicas off expiring nodes, anchors off spot, and other pods off under-used nodes and to cheaper ones.
+        // 5. Move pods off expiring and drained nodes, anchors off spot, and other pods off under-used nodes and to
+        // cheaper ones.
         self.add(ExpiryTurns.survey(outlook, self.view))
-        self.add(AnchorMoves.survey(anchors, outlook, self.view))
-        let reserved = outlook.nodesForRunningPods(self.view).union(promised)
+        let drained: [Move] = try drains.moves(outlook, plan, snapshot, self.view)
+        self.add(drained.map(Proposal.move))
+        self.add(AnchorMoves.survey(anchors.filter { drains.pods.isDisjoint(with: $0.map(\.key)) }, outlook, self.view))
+        let reserved = outlook.nodesForRunningPods(self.view).union(promised).union(
+            drained.flatMap(\.places).map(\.node))
         let isBuying = purchases?.purchases.isEmpty == false
         self.add(try self.loop.moves.emptying.survey(plan, snapshot, besides: reserved, isBuying: isBuying, self.view))
         self.add(
@@ -176,6 +183,7 @@ private struct Draft {
                 plan, snapshot, besides: reserved, isNews: isNews, self.view))
 
         var decision = outlook.decision(purchases, self.view)
+        decision.podsWithoutDestination = drains.pods.subtracting(drained.flatMap(\.pods))
         decision.keptNodes = self.loop.moves.emptying.keptNodes(self.view)
         decision.isHiddenByNode = self.view.hidingFromKarpenter(held: promised, outlook)
         return decision

@@ -19,7 +19,7 @@ struct FutureCluster {
     ///   - anchors: See `AnchorMoves`.
     init(
         _ view: ClusterView, _ plan: Plan, _ snapshot: ClusterSnapshot, opensEmptying: Bool = false,
-        moving gang: PodGroupKey? = nil, movingOffSpot anchors: Set<PodKey> = []
+        moving gang: PodGroupKey? = nil, movingOffSpot anchors: Set<PodKey> = [], drains: DrainMoves = DrainMoves()
     ) {
         var nodes = Dictionary(snapshot.nodes.map { ($0.name, $0) }) { $1 }
         let taken = Set(view.interrupted.notices.keys)
@@ -73,9 +73,15 @@ struct FutureCluster {
             !moved.contains($0.key) && !($0.node == nil && view.pods[$0.key].map(view.isLeftToAutoscaler) ?? false)
                 && !($0.node == nil && view.placeholders.covers($0, view))
         }
-        for index in pods.indices where anchors.contains(pods[index].key) && pods[index].node != nil {
-            let (present, successor) = pods[index].movingOffSpot
-            pods[index] = successor
+        let drained: Set<PodKey> = drains.pods
+        let offSpot: Set<PodKey> = drained.isEmpty ? anchors : anchors.union(view.podsLeavingSpot(among: snapshot.pods))
+        let moves: Set<PodKey> = anchors.union(drained)
+        for index in pods.indices where moves.contains(pods[index].key) && pods[index].node != nil {
+            let present: PodState
+            var successor: PodState
+            (present, successor) = pods[index].moving
+            if offSpot.contains(successor.key) { successor.constraints.avoidsSpot = true }
+            pods[index] = drained.contains(successor.key) ? successor.avoiding(drains.passing) : successor
             pods.append(present)
         }
         (trial.nodes, trial.pods) = (Array(nodes.values), Self.holding(nodes, for: pods, view))
@@ -185,7 +191,7 @@ extension NodeState {
 
 extension PodState {
     /// A pod that keeps the present capacity until the move, and the successor, which yields to all pods that really wait.
-    fileprivate var movingOffSpot: (present: PodState, successor: PodState) {
+    fileprivate var moving: (present: PodState, successor: PodState) {
         var (present, successor) = (PodDemand(self).podAlone, self)
         present.key = PodKey(namespace: self.key.namespace, name: "\(self.key.name)(present)")
         (present.schedulingPhase, present.knownDevices, present.claimedDevices) = (
@@ -194,7 +200,7 @@ extension PodState {
         // Only one of the two counts towards the owner's share.
         present.cardThousandths = 0
         successor.startAgain()
-        (successor.constraints.avoidsSpot, successor.priority) = (true, .min)
+        successor.priority = .min
         return (present, successor)
     }
 

@@ -12,12 +12,14 @@ struct Outlook {
     ///
     /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
     init(
-        _ present: Plan, _ snapshot: ClusterSnapshot, movingOffSpot anchors: Set<PodKey> = [], _ view: ClusterView
+        _ present: Plan, _ snapshot: ClusterSnapshot, movingOffSpot anchors: Set<PodKey> = [],
+        drains: DrainMoves = DrainMoves(), _ view: ClusterView
     ) throws(RefusedPlan) {
-        var future = FutureCluster(view, present, snapshot, movingOffSpot: anchors)
+        var future = FutureCluster(view, present, snapshot, movingOffSpot: anchors, drains: drains)
         var plan = future.snapshot.pods.contains { $0.node == nil } ? try future.trial.plan() : Plan()
         if !plan.pending.isEmpty, !view.scaleDowns.emptying.isEmpty {
-            let open = FutureCluster(view, present, snapshot, opensEmptying: true, movingOffSpot: anchors)
+            let open = FutureCluster(
+                view, present, snapshot, opensEmptying: true, movingOffSpot: anchors, drains: drains)
             let better = try open.trial.plan()
             if better.pending.count < plan.pending.count { (future, plan) = (open, better) }
         }

@@ -104,6 +104,12 @@ extension ControlLoop: PodLocations {
         return nil
     }
 
+    /// Whether an operator's drain causes the eviction.
+    package func isDrain(behind reason: EvictionReason) -> Bool {
+        guard case .replaced(let name) = reason, let node = self.nodes[name] else { return false }
+        return node.departure.isDraining(atSeconds: self.configuration.wallTime(at: self.now).seconds)
+    }
+
     /// What the loss of an evicted pod means for its Job, together with the Job's other current losses. Nil for a pod
     /// without a Job.
     public func jobLoss(of key: PodKey) -> JobLosses.Loss? {

@@ -182,7 +182,7 @@ struct PodCounters: Sendable {
         let selects = constraint.honorsNodeAffinity && !key.constraints.selectsEveryNode
         let eligible = NodeBitset(capacity: nodes.count) { node in
             domains.allSatisfy { $0[node] >= 0 } && (!selects || key.constraints.selectsBySpec(nodes[node]))
-                && (!constraint.honorsNodeTaints || key.constraints.untoleratedTaint(of: nodes[node]) == nil)
+                && (!constraint.honorsNodeTaints || key.constraints.toleratesTaints(of: nodes[node]))
         }
         let term = PodAffinityTerm(
             selector: constraint.selector, namespaces: [key.namespace], topologyKey: constraint.topologyKey)

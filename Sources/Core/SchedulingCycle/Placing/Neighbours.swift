@@ -126,6 +126,6 @@ extension SchedulingConstraints {
     fileprivate func counts(_ node: NodeState, for spread: TopologySpreadConstraint) -> Bool {
         self.topologySpread.allSatisfy { !$0.isRequired || node.labels[$0.topologyKey] != nil }
             && (!spread.honorsNodeAffinity || self.selectsBySpec(node))
-            && (!spread.honorsNodeTaints || self.untoleratedTaint(of: node) == nil)
+            && (!spread.honorsNodeTaints || self.toleratesTaints(of: node))
     }
 }

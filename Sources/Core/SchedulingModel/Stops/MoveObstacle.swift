@@ -31,12 +31,15 @@ package enum MovePurpose: String, CaseIterable, Sendable {
     case gang
     case offSpot
     case drift
+    /// The work leaves a drained node, or a drifted one that Berth has not bought.
+    case drain
 
     /// The table of obstacles. `docs/reference/evictions.md` has the same, and a test compares them.
     package var respects: [MoveObstacle.Kind] {
         switch self {
         case .emptying, .cheaperNodes, .drift: [.protection, .keptNode, .poolBudget, .quota, .rest]
         case .cheaperNodeAtLimit, .gang: MoveObstacle.Kind.allCases
+        case .drain: [.protection, .keptNode, .quota, .otherScheduler]
         case .offSpot: [.protection, .keptNode, .poolBudget, .rest, .otherScheduler]
         }
     }

@@ -86,8 +86,23 @@ struct NodeImport {
         }
         state.creationSeconds = node.metadata.creationSeconds ?? 0
         state.endSeconds = node.metadata.annotations[Self.endAnnotation].flatMap(RFC3339.seconds)
+        state.drainSeconds = Self.drainSeconds(of: node, problems: &problems)
         state.notReadySinceSeconds = Self.notReadySeconds(of: node) ?? 0
         return ImportedNode(state: state, devices: devices, problems: problems + devices.problems)
+    }
+
+    /// A value that cannot be read drains nothing.
+    private static func drainSeconds(of node: Node, problems: inout [Problem]) -> Int64? {
+        guard let text = node.metadata.annotations[NodeDeparture.drainKey], text.lowercased() != "false" else {
+            return nil
+        }
+        if text.lowercased() == "true" { return NodeDeparture.whenFree }
+        if let seconds = RFC3339.seconds(text) { return max(seconds, NodeDeparture.whenFree) }
+        problems.append(
+            .warning(
+                "metadata.annotations[\(NodeDeparture.drainKey)]", found: text,
+                expected: "true, or a time such as 2026-12-03T08:00:00Z; the node is not drained"))
+        return nil
     }
 
     /// When GKE ends a machine with a limited run time.

@@ -62,7 +62,8 @@ extension ClusterView {
         var workload = ReplacementPlanner.Workload(bought: [], pods: [])
         workload.isDrifted = self.nodes[first]?.isDrifted == true
         for (node, claim) in zip(nodes, claims) {
-            guard self.scaleDowns[node.name] == nil, self.interrupted.notices[node.name] == nil, node.slice == nil
+            guard self.scaleDowns[node.name] == nil, self.interrupted.notices[node.name] == nil, node.slice == nil,
+                !self.isDraining(node)
             else {
                 return nil
             }

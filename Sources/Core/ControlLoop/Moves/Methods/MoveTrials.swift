@@ -104,9 +104,9 @@ struct MoveTrials {
         limits.protectedPods = Set(protected.map(\.key))
         // Do not move pods to empty nodes that Berth bought: these are kept warm for other pods, or will be scaled down.
         limits.closedNodes = view.emptyBoughtNodes
-        // A move to a node that ends soon would be followed by another move, and perhaps by a purchase.
+        // A move to a node that leaves soon would be followed by another move, and perhaps by a purchase.
         let soon = view.wallSeconds.addingSaturated(view.configuration.restMillis / 1000)
-        limits.closedNodes.formUnion(snapshot.nodes.filter { $0.endSeconds ?? .max < soon }.map(\.name))
+        limits.closedNodes.formUnion(snapshot.nodes.filter { $0.departure.seconds ?? .max < soon }.map(\.name))
         return limits
     }
 

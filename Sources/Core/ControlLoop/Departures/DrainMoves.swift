@@ -1,0 +1,121 @@
+import SchedulingCycle
+import SchedulingModel
+
+/// Moves the work that resumes or serves off drained nodes, and off drifted nodes that Berth has not bought.
+///
+/// 1. The pods that need another node wait for one in the `FutureCluster`, so Berth buys one if none has the capacity.
+/// 2. Once the nodes for a whole gang are ready, Berth holds them and evicts all members after their notice. Those on
+///    nodes that stay keep their places, unless only a new placement of the whole gang fits.
+/// 3. Replicas go in turns.
+///
+/// It has no state. Keep it only for one survey.
+struct DrainMoves {
+    /// A gang, or a single pod.
+    private struct Unit {
+        let pods: [PodState]
+        /// Those on `passing` nodes.
+        let leaving: [PodKey]
+    }
+
+    private var units: [Unit] = []
+    /// See `ClusterView.passingNodes`.
+    private(set) var passing: [NodeName] = []
+
+    /// The most gangs for which one survey tries a new placement. Each costs a plan of the whole cluster.
+    private static let trialLimit: Int = 4
+
+    /// The pods that need another node.
+    var pods: Set<PodKey> { Set(self.units.flatMap(\.leaving)) }
+
+    init() {}
+
+    /// Finds the work that may move now.
+    init(_ view: ClusterView) {
+        guard !view.isPaused, !view.isBlind, case let nodes = view.vacatedNodes, !nodes.isEmpty else { return }
+        self.passing = view.passingNodes
+        let (candidates, passing) = (MoveCandidates(view), Set(self.passing))
+        var seen: Set<PodKey> = []
+        for node in nodes {
+            for pod in view.workPods(on: node.name).sorted(by: { $0.state.key < $1.state.key })
+            where !seen.contains(pod.state.key) && !view.isLeaving(pod) && pod.state.node != nil
+                && !node.departure.awaitsEnd(of: pod.state, atSeconds: view.wallSeconds)
+            {
+                let pods: [PodState] = (view.gangs.gang(of: pod.state).map(view.holders) ?? [pod]).map(\.state)
+                seen.formUnion(pods.map(\.key))
+                guard Self.isAtRest(pods, view), candidates.obstacle(to: pods, for: .drain) == nil else { continue }
+                self.units.append(
+                    Unit(pods: pods, leaving: pods.filter { $0.node.map(passing.contains) == true }.map(\.key)))
+            }
+        }
+    }
+
+    /// Whether nothing else happens to the pods' gang or nodes.
+    private static func isAtRest(_ pods: [PodState], _ view: ClusterView) -> Bool {
+        if let gang = pods.first.flatMap(view.gangs.gang), view.hasLostMinimum(gang) || view.isBelowMinimum(gang) {
+            return false
+        }
+        return pods.compactMap(\.node).allSatisfy {
+            view.interrupted.notices[$0] == nil && view.scaleDowns[$0]?.movesPods != true
+        }
+    }
+
+    /// The moves whose nodes are ready.
+    func moves(
+        _ outlook: Outlook, _ plan: Plan, _ snapshot: ClusterSnapshot, _ view: ClusterView
+    ) throws(RefusedPlan) -> [Move] {
+        guard !self.units.isEmpty else { return [] }
+        let ready: [PodKey: Assignment] = outlook.placesOnReadyNodes(view)
+        var (moves, indexByService): ([Move], [ServiceKey: Int]) = ([], [:])
+        for unit in self.units where unit.leaving.allSatisfy({ ready[$0] != nil }) {
+            var places: [Assignment] = unit.pods.compactMap { pod in
+                ready[pod.key] ?? pod.node.map { Assignment(pod: pod.key, node: $0) }
+            }
+            // The replicas of a service get their turns together.
+            if let service = unit.pods[0].replica?.service {
+                if let index = indexByService[service] {
+                    places = moves[index].places + places
+                    moves[index] = Move(purpose: .drain, places: places)
+                    continue
+                }
+                indexByService[service] = moves.count
+            }
+            moves.append(Move(purpose: .drain, places: places))
+        }
+        return moves.isEmpty ? try self.newPlacement(outlook, plan, snapshot, view).map { [$0] } ?? [] : moves
+    }
+
+    /// The move of a gang whose members on leaving nodes do not fit beside its other members, for example in their rack.
+    private func newPlacement(
+        _ outlook: Outlook, _ plan: Plan, _ snapshot: ClusterSnapshot, _ view: ClusterView
+    ) throws(RefusedPlan) -> Move? {
+        let unplaced: Set<PodKey> = Set(outlook.plan.pending.map(\.pod))
+        let gangs: [Unit] = self.units.filter {
+            $0.leaving.count < $0.pods.count && !unplaced.isDisjoint(with: $0.leaving)
+        }
+        guard !gangs.isEmpty else { return nil }
+        let closed: Set<NodeName> = outlook.nodesForRunningPods(view).union(self.passing)
+        let settled: Trial = MoveTrials.settled(plan, snapshot, closing: closed, view)
+        // Each minute begins with other gangs, so that all get their turn.
+        let first: Int = Int((view.wallSeconds / 60).magnitude % UInt64(gangs.count))
+        for unit in (gangs[first...] + gangs[..<first]).prefix(Self.trialLimit) {
+            var trial: Trial = settled
+            trial.move(Set(unit.pods.map(\.key)))
+            let places: [Assignment] = try trial.starts()
+            if Set(places.map(\.pod)) == Set(unit.pods.map(\.key)),
+                !places.contains(where: { closed.contains($0.node) })
+            {
+                return Move(purpose: .drain, places: places)
+            }
+        }
+        return nil
+    }
+
+    /// Gives up the bought nodes that a drain has emptied, whatever their pools' minimums and delays are.
+    static func scaleDowns(_ view: ClusterView) -> [Proposal] {
+        view.vacatedNodes.filter { node in
+            view.claim(of: node)?.machines(.joined).contains { $0 == node.machine } == true && node.slice == nil
+                && view.scaleDowns[node.name] == nil && view.interrupted.notices[node.name] == nil
+                && !node.refusesDisruption && view.proofForDeleting(node) != nil
+        }.map { .drain($0.name, unused: []) }
+    }
+}
