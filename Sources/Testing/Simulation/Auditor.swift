@@ -13,6 +13,8 @@ struct Auditor {
     var launchCount = 0
     /// Tokens of launches that have created machines.
     var launched: Set<String> = []
+    /// Tokens of the launches whose calls have reached the provider.
+    var calledLaunches: Set<String> = []
     /// The longest time that a NodeClaim has waited for its machine.
     var longestClaimMillis: Int64 = 0
     /// The number of nodes whose pods were moved away.

@@ -41,6 +41,10 @@ public struct ChaosOptions: Hashable, Sendable {
     package var hasFailingKubelets: Bool?
     /// Whether pods come in streams with run times. Nil: in one world of eleven.
     package var hasStreams: Bool?
+    /// Whether an operator pauses Berth and drains nodes. Nil: in four worlds of 23.
+    package var hasOperator: Bool?
+    /// Whether Berth does not see the pause, to test that the auditor notices.
+    package var ignoresPause: Bool = false
     /// Whether Berth moves pods for gangs. Such a world also has streams, leaders that are created first,
     /// broken hardware, Kueue and a pool.
     package var hasEverything = false

@@ -90,12 +90,17 @@ extension ChaosWorld {
             .reply(call.replica, generation: call.generation, call.action.id, result), atMillis: self.now + wait)
     }
 
+    private mutating func checkPlacement(_ assignment: Assignment) {
+        self.auditor.checkRoom(for: assignment, self.store, atMillis: self.now)
+        self.auditor.checkDrain(placing: assignment, self)
+    }
+
     private mutating func performed(_ action: Action, by index: Int) -> ActionResult {
         let target = action.target
         switch action.kind {
         case .release(_, let assignment):
             let result = self.store.release(target, to: assignment.node, loanEnd: assignment.borrowedUntilSeconds)
-            if result == .succeeded { self.auditor.checkRoom(for: assignment, self.store, atMillis: self.now) }
+            if result == .succeeded { self.checkPlacement(assignment) }
             return result
         case .bind(_, let assignment):
             if let pod = self.store.pod(target.key, uid: target.uid)?.observed, pod.state.node == nil,
@@ -106,7 +111,7 @@ extension ChaosWorld {
             let result = self.store.bind(
                 target.key, uid: target.uid, to: assignment.node, isPlacedByBerth: true,
                 loanEnd: assignment.borrowedUntilSeconds)
-            if result == .succeeded { self.auditor.checkRoom(for: assignment, self.store, atMillis: self.now) }
+            if result == .succeeded { self.checkPlacement(assignment) }
             return result
         case .evict where action.isDryRun:
             var copy = self.store
@@ -116,6 +121,8 @@ extension ChaosWorld {
             let result = self.store.evict(target.key, uid: target.uid)
             if result == .succeeded, let pod, !pod.state.isTerminating {
                 self.auditor.census.countEviction(reason, self.replicas[index].loop.cause(of: reason))
+                self.auditor.checkPause(evicting: pod.observed, reason, self)
+                self.auditor.checkDrain(evicting: pod.observed, reason, self)
                 self.auditor.checkEviction(of: pod.observed, reason, self)
             }
             return result

@@ -78,6 +78,7 @@ extension ChaosWorld {
     }
 
     mutating func land(_ call: PoolCall) {
+        self.auditor.checkPause(calling: call.action.kind, self)
         let result = self.performed(call)
         self.note("\(call.action.id) of replica \(call.replica) lands: \(result)")
         guard let wait = call.replyAfterMillis else { return }

@@ -93,6 +93,7 @@ extension ChaosWorld {
         node.isHiddenFromKarpenter = self.store.nodes[name]?.isHiddenFromKarpenter ?? false
         node.labels[NodeState.driftLabel] = self.store.nodes[name]?.labels[NodeState.driftLabel]
         node.healthFacts.reports = self.health.lastingReports[name] ?? []
+        node.drainSeconds = self.store.nodes[name]?.drainSeconds
         if self.store.nodes[name] != node { self.store.put(node) }
         for pod in self.store.pods(on: name) {
             if self.stuckPods.contains(pod.key), self.isHealing || self.generator.once(in: 2) {

@@ -70,6 +70,7 @@ extension ChaosWorld {
             self.replicas[index].lastDelivery = self.replicas[index].lastDelivery.map { min($0, self.now) }
         }
         self.showQuota(to: index)
+        self.readPause(index)
         self.auditor.seenRefusals.forget(replica: index)
         let list = Event.observed(self.listingRequests(self.store.observed, by: index))
         self.show(self.kubelets.refusals, to: index, before: [list])

@@ -73,6 +73,7 @@ struct ChaosWorld {
         case showQuota(Int)
         /// The scene goes on.
         case act(Int)
+        case onCall(SimulatedOperator.Step)
         case disturb
         case elect
         case restart(Int)
@@ -88,6 +89,7 @@ struct ChaosWorld {
     let hasBrokenHardware: Bool
     var health: HealthState
     var kubelets: KubeletFaults
+    var onCall: SimulatedOperator
     /// Whether single pods end after a time, and are created again.
     let hasStreams: Bool
     /// Whether controllers create the leaders of some gangs first.
@@ -160,6 +162,10 @@ struct ChaosWorld {
         self.hasBrokenHardware = options.hasBrokenHardware ?? (hasEverything || seed % 7 == 6)
         self.health = HealthState(seed: seed, hasBrokenHardware: self.hasBrokenHardware)
         self.kubelets = KubeletFaults(seed: seed, occur: options.hasFailingKubelets ?? (seed % 19 == 18))
+        self.onCall = SimulatedOperator(
+            seed: seed,
+            isPresent: options.hasOperator
+                ?? (!options.isRush && options.brokenRule == nil && options.scene == nil && seed % 23 < 4))
         self.hasStreams = options.hasStreams ?? (hasEverything || seed % 11 == 10)
         self.hasTeams = options.hasTeams ?? (seed % 5 < 3)
         self.hasModels = options.hasModels ?? (options.hasTeams == nil && seed % 5 == 0)
@@ -293,6 +299,7 @@ struct ChaosWorld {
             self.showQuota(to: replica)
             self.apply(.tick, to: replica)
         case .act(let number): self.play(act: number)
+        case .onCall(let step): self.perform(step)
         case .disturb: if self.isRush { self.continueRush() } else { self.disturb() }
         case .elect: self.elect()
         case .restart(let replica): self.restart(replica)
@@ -357,6 +364,7 @@ struct ChaosWorld {
         if self.options.hasDisturbances {
             self.after(self.options.scene == nil ? 1000...5000 : 40_000...200_000, .disturb)
         }
+        if self.onCall.isPresent { self.scheduleOperator(.act, after: 1000...40_000) }
         self.queue.schedule(.heal, atMillis: self.options.chaosMillis)
         self.beginParts()
         self.spreadChanges()
