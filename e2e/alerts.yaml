@@ -49,8 +49,8 @@ tests:
               summary: No replica of Berth acts
               description: >-
                 Gated pods stay gated, and no node is bought or removed, until a replica holds the lease. If none can start,
-                pause Berth: helm upgrade with --reuse-values --set dryRun=true, then berth cleanup.
-                See Pause in docs/guides/upgrade-and-remove.md.
+                kube-scheduler can take over, but may then end running work.
+                See Hand over to kube-scheduler in docs/guides/upgrade-and-remove.md.
 
   - name: no replica runs
     interval: 1m
@@ -64,8 +64,8 @@ tests:
               summary: No replica of Berth acts
               description: >-
                 Gated pods stay gated, and no node is bought or removed, until a replica holds the lease. If none can start,
-                pause Berth: helm upgrade with --reuse-values --set dryRun=true, then berth cleanup.
-                See Pause in docs/guides/upgrade-and-remove.md.
+                kube-scheduler can take over, but may then end running work.
+                See Hand over to kube-scheduler in docs/guides/upgrade-and-remove.md.
 
   - name: the leader's watch fails
     interval: 1m

@@ -126,7 +126,7 @@ def from_the_registry(scene: Scene) -> None:
     until("the second pod waits behind the gate", lambda: is_held_back(scene.seen["waits"]))
     crash(cluster)
 
-    shell(cluster, *commands("docs/guides/upgrade-and-remove.md", "Pause"))
+    shell(cluster, *commands("docs/guides/upgrade-and-remove.md", "Hand over to kube-scheduler"))
     until("the pause removes the gate", lambda: not scene.seen["waits"]["spec"].get("schedulingGates"), 10)
     shell(cluster, re.findall("helm upgrade .*packGPUs=true", notes)[0],
           f"kubectl -n {NAMESPACE} rollout status deployment/berth")

@@ -11,8 +11,8 @@ groups:
           summary: No replica of Berth acts
           description: >-
             Gated pods stay gated, and no node is bought or removed, until a replica holds the lease. If none can start,
-            pause Berth: helm upgrade with --reuse-values --set dryRun=true, then berth cleanup.
-            See Pause in docs/guides/upgrade-and-remove.md.
+            kube-scheduler can take over, but may then end running work.
+            See Hand over to kube-scheduler in docs/guides/upgrade-and-remove.md.
       - alert: BerthIsBlind
         expr: count(berth_synced == 0 and berth_leader == 1) > 0
         for: 2m
