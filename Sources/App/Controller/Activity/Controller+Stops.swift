@@ -92,7 +92,10 @@ extension Controller {
 
     private func stop(of target: PodTarget, _ reason: EvictionReason, fault: String?) -> PodStop? {
         guard let pod = self.loop.read({ $0.pod(target.key) }), pod.uid == target.uid else { return nil }
-        return PodStop(of: pod.state, reason, fault: fault) { key in self.loop.read { $0.pod(key)?.state } }
+        let isForDrain: Bool = self.loop.read { $0.isDrain(behind: reason) }
+        return PodStop(of: pod.state, reason, fault: fault, isForDrain: isForDrain) { key in
+            self.loop.read { $0.pod(key)?.state }
+        }
     }
 
     private func record(_ stop: PodStop, uid: String) {

@@ -20,9 +20,12 @@ struct PodStop {
     /// - Parameters:
     ///   - fault: See `ControlLoop.fault(behind:)`.
     ///   - other: Finds the pod for which this one is evicted.
-    init(of pod: PodState, _ reason: EvictionReason, fault: String?, other: (PodKey) -> PodState? = { _ in nil }) {
+    init(
+        of pod: PodState, _ reason: EvictionReason, fault: String?, isForDrain: Bool = false,
+        other: (PodKey) -> PodState? = { _ in nil }
+    ) {
         func workload(of key: PodKey) -> String { "\(key.namespace)/\(other(key)?.workloadNames.first ?? key.name)" }
-        (self.pod, self.reason) = (pod, reason.sentence(fault: fault))
+        (self.pod, self.reason) = (pod, reason.sentence(fault: fault, isForDrain: isForDrain))
         switch reason {
         case .preempted(let holder): (self.cause, self.receiver) = (.priority, workload(of: holder))
         case .overran(let holder): (self.cause, self.receiver) = (.loan, workload(of: holder))
