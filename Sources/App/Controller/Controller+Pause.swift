@@ -24,7 +24,6 @@ extension Controller {
         }
         self.loop.use(isPaused: isPaused, atMillis: self.nowMillis)
         self.updatePlaceholders()
-        self.hurryAnalyses()
         self.apply(.tick)
     }
 }

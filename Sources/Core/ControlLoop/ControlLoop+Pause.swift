@@ -15,6 +15,7 @@ extension ControlLoop {
         self.kept.discard()
         self.analyses.forgetRequest()
         self.analyses.note(.everything)
+        self.analysisPace.hurry(self.now)
         self.outbox.requestCycle()
         self.purchasing.stepDown()
         if isPaused {
