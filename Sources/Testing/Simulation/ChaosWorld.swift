@@ -165,7 +165,8 @@ struct ChaosWorld {
         self.onCall = SimulatedOperator(
             seed: seed,
             isPresent: options.hasOperator
-                ?? (!options.isRush && options.brokenRule == nil && options.scene == nil && seed % 23 < 4))
+                ?? (options.hasDisturbances && !options.isRush && options.brokenRule == nil && options.scene == nil
+                    && seed % 23 < 4))
         self.hasStreams = options.hasStreams ?? (hasEverything || seed % 11 == 10)
         self.hasTeams = options.hasTeams ?? (seed % 5 < 3)
         self.hasModels = options.hasModels ?? (options.hasTeams == nil && seed % 5 == 0)
