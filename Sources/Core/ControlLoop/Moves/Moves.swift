@@ -60,7 +60,7 @@ struct Moves: Sendable {
             // Members on nodes that stay name the node for whose sake they go.
             let left: [NodeName] = pods.compactMap(\.node).filter { view.nodes[$0].map(view.isVacated) == true }
             guard let first = left.first else { return [] }
-            holds.keep(move.places, forPodsEvictedAt: noticeEnd, view)
+            holds.keep(move.places, view)
             return [.requestCycle] + evict { .replaced(left.contains($0) ? $0 : first) }
         case .offSpot:
             pause(pods, forMillis: Self.servicePauseMillis)
