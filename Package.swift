@@ -352,7 +352,7 @@ let package = Package(
             resources: [.copy("Scenarios")]),
         tests("SchedulingModelTests", imports: ["SchedulingModel", "TestSupport"]),
         tests("ServicesTests", imports: ["Services"]),
-        tests("ServingAdvisorTests", imports: ["SchedulingModel", "ServingAdvisor", "TestSupport"]),
+        tests("ServingAdvisorTests", imports: ["CapacityPlanner", "SchedulingModel", "ServingAdvisor", "TestSupport"]),
         tests(
             "SimulationTests",
             imports: ["CapacityPlanner", "ControlLoop", "SchedulingModel", "Simulation", "TestSupport"]),

@@ -40,6 +40,33 @@ struct AdviseRunTests {
         #expect((response.standardOutput + response.standardError).contains("at most ten million"))
     }
 
+    private static let awsPool = """
+        {apiVersion: berth.dev/v1alpha1, kind: BerthConfiguration, capacity: {restartHours: 100}, pools: [{name: a,
+          instanceTypes: [p4d.24xlarge], zones: [us-east-1a]}]}
+        """
+
+    @Test("the cloud of the user's pools goes first, and a cheaper option in another cloud is named")
+    func ownCloud() async throws {
+        let anywhere = try await self.respond(Self.traffic, workload: Self.small, output: .table).standardOutput
+        #expect(!anywhere.hasPrefix("Recommendation\n  AWS") && !anywhere.contains("another cloud"), "\(anywhere)")
+        let own = try await self.respond(
+            Self.traffic, workload: Self.small, configuration: Self.awsPool, output: .table
+        )
+        .standardOutput
+        #expect(own.hasPrefix("Recommendation\n  AWS") && own.contains("In another cloud, "), "\(own)")
+    }
+
+    @Test("the total with training is a range without checkpoints, and restarts take as long as berth.yaml says")
+    func totalWithTraining() async throws {
+        let workload = Self.small.dropLast() + ", training: [{gpus: 8, hoursPerWeek: 40, checkpoints: false}]}"
+        let text = try await self.respond(
+            Self.traffic, workload: String(workload), configuration: Self.awsPool, output: .table
+        ).standardOutput
+        #expect(
+            text.split(separator: "\n").contains { $0.hasPrefix("  Together $1,43") && $0.contains(" to $3,8") },
+            "\(text)")
+    }
+
     @Test("the advice is the same on one core and on all, and progress is reported")
     func cores() {
         let traffic = Traffic(startSeconds: 0, requests: (0..<(Sample.isEverything ? 600 : 120)).map { Double($0 % 7) })

@@ -1,3 +1,4 @@
+import CapacityPlanner
 import SchedulingModel
 import TestSupport
 import Testing
@@ -242,6 +243,22 @@ struct WeeklyTrainingTests {
         }
         let simulated = hours / (Double(stretches) * checkpointHours)
         #expect(abs(job.stretch(interruptionsPerHour: rate) - simulated) < 0.01 * simulated)
+    }
+
+    @Test("a job with checkpoints every half hour has the expected cost of a plan", arguments: [1, 4, 16])
+    func sameAsPlan(nodeCount: Int) throws {
+        var node = NodeState(name: NodeName("t"), allocatable: ResourceAmounts([.nvidiaGPU: 8, .pods: 110]))
+        node.devicePools = [
+            DevicePool(resource: .nvidiaGPU, kind: .exclusive, deviceCount: 8, memoryMiBPerDevice: 40_960)
+        ]
+        let offering = NodeOffering(
+            pool: "p", key: OfferingKey(instanceType: "box", zone: "a", capacityType: .spot),
+            pricePerHourMicroUSD: 8_000_000, interruptionsPerHour: 0.004, template: node)
+        var job = WeeklyTraining(gpuCount: 8 * nodeCount, hoursPerWeek: 12)
+        job.checkpointHours = 0.5
+        let advised = try #require(TrainingAdvice(job, pools: [NodePool(name: "p", offerings: [offering])]).spot)
+        let planned = InterruptionModel().expectedCostPerHour(offering, count: nodeCount, together: true) / 1e6 * 52
+        #expect(abs(advised.dollarsPerMonth / planned - 1) < 0.001)
     }
 
     @Test("spot is refused for a job that would never finish without a checkpoint")

@@ -45,6 +45,13 @@ extension AdviceReport {
     func caveats(_ advice: Advice) -> [String] {
         guard let chosen = advice.chosen else { return [] }
         var lines: [String] = []
+        if let other = advice.cheaperInOtherCloud, let dollars = other.figures?.dollarsPerMonth {
+            lines.append(
+                "In another cloud, \(other.name) costs $\(NumberText.number(dollars, 2)) a month, "
+                    + "plus the traffic between the clouds.")
+        } else if chosen.isInOtherCloud, advice.meetsLatency {
+            lines.append("It is in another cloud than your pools, because no option in their cloud is fast enough.")
+        }
         if !advice.meetsLatency, self.workload.longRequestSeconds > self.workload[.latencySeconds] {
             lines.append(
                 "The target is below the work itself: long requests take "

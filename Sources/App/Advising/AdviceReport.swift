@@ -88,8 +88,11 @@ package struct AdviceReport {
         if !self.training.jobs.isEmpty, let cost = self.training.dollarsPerMonth, let chosen = advice.chosen,
             let serving = chosen.figures?.dollarsPerMonth
         {
+            let amounts = Set([cost.lowerBound, cost.upperBound]).sorted().map {
+                "$" + NumberText.number($0 + serving, 2)
+            }
             lines.append(
-                "Together $\(NumberText.number(cost + serving, 2)) a month: training on \(self.training.place), "
+                "Together \(amounts.joined(separator: " to ")) a month: training on \(self.training.place), "
                     + "the service on \(chosen.name).")
         }
         return lines
@@ -103,8 +106,9 @@ package struct AdviceReport {
         }
         let target = NumberText.seconds(self.workload[.latencySeconds])
         let cost = "$\(NumberText.number(figures.dollarsPerMonth, 2)) a month"
+        let scope = advice.cheaperInOtherCloud == nil ? "" : " in the cloud of your pools"
         return advice.meetsLatency
-            ? "\(chosen.name), \(cost): the cheapest option that answers 99 % of the requests within \(target)."
+            ? "\(chosen.name), \(cost): the cheapest option\(scope) that answers 99 % of the requests within \(target)."
             : "\(chosen.name), \(cost): no option answers 99 % of the requests within \(target), and this is the fastest."
     }
 

@@ -73,11 +73,7 @@ package struct AdviseRun {
         for file in self.workloadFiles { try reader.read(InputFile(readingFrom: file)) }
         let given = try self.completing(reader)
         let configuration = try self.configuration()
-        let training = reader.training.map { job in
-            TrainingAdvice(
-                job, pools: self.pools(configuration) ?? DefaultPools.pools(DefaultPools.training(machine: job.machine))
-            )
-        }
+        let training = reader.training.map { self.advice(for: $0, configuration) }
         guard let source else {
             guard !training.isEmpty else {
                 throw CommandFailure(
@@ -125,7 +121,8 @@ package struct AdviseRun {
         let settings = configuration.flatMap { $0.pools.isEmpty ? nil : $0 } ?? self.defaults(workload, loaded)
         let (pools, findings) = NodePoolBuilder(configuration: settings, topology: Topology()).pools()
         self.progress("replaying \(Int(loaded.traffic.requestCount)) requests on each option")
-        let advisor = ServingAdvisor(traffic: loaded.traffic, workload: workload, pools: pools, seed: self.seed)
+        var advisor = ServingAdvisor(traffic: loaded.traffic, workload: workload, pools: pools, seed: self.seed)
+        if configuration?.pools.isEmpty == false { advisor.preferCloudOfPools() }
         let advice = advisor.advice(using: self.runner)
         var report = AdviceReport(workload: advisor.workload, training: TrainingReport(jobs: training))
         report.advice = advice
@@ -135,6 +132,13 @@ package struct AdviseRun {
         report.simulated = advice.simulatedNodes.map { SimulatedPool(nodes: $0, settings: settings, pools: pools) }
         report.offering = pools.flatMap(\.offerings).first { $0.key == advice.simulatedNodes?.offering }
         return (report, findings.map { "warning: \($0)" } + loaded.warnings)
+    }
+
+    private func advice(for training: WeeklyTraining, _ configuration: BerthConfiguration?) -> TrainingAdvice {
+        var job = training
+        if let configuration { job.restartHours = configuration.capacity.restartHours }
+        let pools = self.pools(configuration) ?? DefaultPools.pools(DefaultPools.training(machine: job.machine))
+        return TrainingAdvice(job, pools: pools)
     }
 
     private func pools(_ configuration: BerthConfiguration?) -> [NodePool]? {

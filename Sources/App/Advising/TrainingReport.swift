@@ -43,11 +43,16 @@ struct TrainingReport {
             + "\(spot.nodeCount) \(spot.offering.instanceType); their GPUs differ in speed"
     }
 
-    /// The total cost of the cheapest machines for all jobs; nil if a job cannot run.
-    var dollarsPerMonth: Double? {
-        self.jobs.reduce(0) { sum, advice in
-            sum.flatMap { sum in advice.best.map { sum + $0.dollarsPerMonth } }
+    /// The total cost of the cheapest machines for all jobs, from a calm spot market to one that reclaims machines; nil
+    /// if a job cannot run.
+    var dollarsPerMonth: ClosedRange<Double>? {
+        var (least, most) = (0.0, 0.0)
+        for advice in self.jobs {
+            guard let dollars = advice.best?.dollarsPerMonth else { return nil }
+            least += dollars
+            most += advice.highestSpotDollarsPerMonth ?? dollars
         }
+        return least...most
     }
 
     /// A short description of the machines for all jobs.

@@ -50,8 +50,13 @@ extension PlanReport {
 
     /// Warns of work on spot that one interruption ends, and sets `checkpointSavings`. Needs `newNodes`.
     ///
-    /// - Parameter saving: See `SpotRule.savingWithCheckpoints`.
-    package mutating func reviewSpot(saving: ([PodState], _ isOnSpot: Bool) -> Int64) {
+    /// - Parameters:
+    ///   - saving: See `SpotRule.savingWithCheckpoints`.
+    ///   - savesSeldom: See `UnsavedWork.isLong`.
+    package mutating func reviewSpot(
+        saving: ([PodState], _ isOnSpot: Bool) -> Int64, savesSeldom: @escaping @Sendable (PodState) -> Bool
+    ) {
+        self.savesSeldom = savesSeldom
         let work = self.unpreparedWork
         self.checkpointSavings = Dictionary(grouping: work.filter(\.isBought), by: \.name).map { name, parts in
             CheckpointSaving(

@@ -2,13 +2,9 @@ import SchedulingModel
 
 /// What the new nodes cost for a whole job.
 extension PlanReport {
-    /// A run of at most this length seldom meets an interruption.
-    private static let shortSeconds: Int64 = 3600
-
     /// The price of the purchases until their pods end; nil unless every pod with devices states its run time.
     ///
-    /// Long work without checkpoints gets a range on spot. In a market that reclaims machines, it costs about as much as
-    /// on demand.
+    /// Work that seldom saves gets a range on spot, up to the price on demand.
     func totalText(of purchases: [Purchase]) -> String? {
         var (least, most, longest): (Double, Double, Int64) = (0, 0, 0)
         for purchase in purchases {
@@ -18,10 +14,7 @@ extension PlanReport {
             let pods: [PodState] = all.contains(where: \.usesDevices) ? all.filter(\.usesDevices) : all
             let stated: [Int64] = pods.compactMap(\.runTime.statedSeconds)
             guard stated.count == pods.count, let seconds = stated.max() else { return nil }
-            let isAtRisk: Bool =
-                seconds > Self.shortSeconds
-                && pods.contains { $0.stopCost.kind >= .repeats && !$0.stopCost.isRelaunched }
-            let highest: Int64? = isAtRisk ? purchase.onDemandPricePerHourMicroUSD : nil
+            let highest: Int64? = pods.contains(where: self.savesSeldom) ? purchase.onDemandPricePerHourMicroUSD : nil
             least += Double(purchase.pricePerHourMicroUSD) * Double(seconds) / 3600
             most += Double(max(highest ?? 0, purchase.pricePerHourMicroUSD)) * Double(seconds) / 3600
             longest = max(longest, seconds)

@@ -26,6 +26,8 @@ public struct PlanReport: Sendable {
     package var queuePolicy = QueuePolicy()
     /// The largest first.
     var checkpointSavings: [CheckpointSaving] = []
+    /// Whether a pod saves its work so seldom that its price on spot is a range.
+    var savesSeldom: @Sendable (PodState) -> Bool = { _ in false }
     /// Nil if no pool is configured.
     public var purchases: PurchaseReport?
     /// Nodes that are bought or about to be bought, by the pod that they are for.

@@ -12,9 +12,6 @@ package import SchedulingModel
 /// No work does if no pool could ever buy it on demand, for example because it selects spot. Capacity reservations do
 /// not count, because they may be in use for months.
 package final class SpotRule {
-    /// A run of at most this length is short.
-    private static let shortSeconds: Int64 = 3600
-
     private let pools: [NodePool]
     private let interruptions: InterruptionModel
     /// Whether the pools offer both spot and on demand. If not, the rule keeps no work off spot.
@@ -29,8 +26,8 @@ package final class SpotRule {
 
     /// A quick test. If it is false for all members, `avoidsSpot` is false.
     package static func concerns(_ pod: PodState) -> Bool {
-        if pod.stopCost.endsWithNode { return pod.runTime.statedSeconds ?? .max > Self.shortSeconds }
-        return pod.stopCost.lostRuns.count > 0 || Self.unsavedSeconds(of: pod) > Self.shortSeconds
+        if pod.stopCost.endsWithNode { return pod.runTime.statedSeconds ?? .max > UnsavedWork.shortSeconds }
+        return pod.stopCost.lostRuns.count > 0 || UnsavedWork(of: pod).isLong
     }
 
     /// - Parameter pods: One pod, or the members of a gang.
@@ -42,7 +39,7 @@ package final class SpotRule {
         if risky.contains(where: \.stopCost.endsWithNode) { return true }
         let lost = risky.map(\.stopCost.lostRuns).max { $0.seconds < $1.seconds } ?? StopCost.LostRuns()
         let lostHours = Double(lost.seconds) / 3600 + Double(lost.count) * self.interruptions.restartHours
-        let runHours = Double(max(Self.shortSeconds, Int64(lost.seconds) / Int64(max(1, lost.count)))) / 3600
+        let runHours = Double(max(UnsavedWork.shortSeconds, Int64(lost.seconds) / Int64(max(1, lost.count)))) / 3600
         return offers.filter(\.isSpot).allSatisfy { spot in
             spot.price * lostHours >= (steady - spot.price) * runHours || Self.cost(of: risky, on: spot) >= steady
         }
@@ -147,16 +144,8 @@ package final class SpotRule {
         }
     }
 
-    /// The longest time for which the pod is known to save nothing.
-    private static func unsavedSeconds(of pod: PodState) -> Int64 {
-        if let seconds = pod.stopCost.relaunchCheckpointSeconds { return Int64(seconds) }
-        return (pod.stopCost.kind >= .repeats ? pod.runTime.statedSeconds : pod.stopCost.checkpointSeconds) ?? 0
-    }
-
-    /// The expected cost of one useful hour. Work that expects *x* interruptions between two saves takes (eˣ − 1) / *x*
-    /// times as long (Daly, 2006). The first terms of that series are enough to compare prices.
+    /// The expected cost of one useful hour.
     private static func cost(of pods: [PodState], on offer: Offer) -> Double {
-        let x = offer.interruptionsPerHour * Double(pods.map(Self.unsavedSeconds).max() ?? 0) / 3600
-        return offer.price * (2...8).reversed().reduce(1.0) { 1 + $0 * x / Double($1) }
+        offer.price * UnsavedWork(of: pods).stretch(interruptionsPerHour: offer.interruptionsPerHour)
     }
 }

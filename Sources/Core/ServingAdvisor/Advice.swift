@@ -5,13 +5,16 @@ public struct Advice: Sendable {
     /// Kubernetes options first, then serverless platforms, then combinations.
     public var options: [ServingOption]
     /// The position in `options` of the cheapest option whose 99th percentile latency meets the target. If no option
-    /// meets the target, the position of the fastest option. Nil if nothing can run the workload.
+    /// meets the target, the position of the fastest option. Nil if nothing can run the workload. If the advisor prefers
+    /// the cloud of its pools, options of other clouds count only if none of that cloud meets the target.
     public var recommended: Int?
     public var meetsLatency: Bool
     /// The traffic rates at which the choice between Kubernetes, serverless and both changes.
     public var turningPoints: [TurningPoint]
     public var assumptions: [Assumption]
     public var traffic: TrafficFigures
+    /// The cheapest option of another cloud that meets the latency target, if it costs less than the recommended one.
+    package var cheaperInOtherCloud: ServingOption?
 }
 
 /// One way to run the service, with its cost and latency.
@@ -30,6 +33,8 @@ public struct ServingOption: Sendable {
     public var name: String
     public var kind: Kind
     public var outcome: Outcome
+    /// Whether the option is outside the preferred clouds.
+    package var isInOtherCloud = false
 
     public var figures: ServingFigures? {
         if case .runs(let figures) = self.outcome { figures } else { nil }

@@ -59,7 +59,7 @@ extension ServingAdvisor {
             self.workload[.models] > 1 ? ReplicaPacking.all(for: self.workload, load, in: self.pools) : packings
         let trial = ServingTrial(
             traffic: self.traffic, workload: self.workload, load: load, pools: self.pools, packings: packings,
-            seed: self.seed, sampleLimit: sampleLimit, factor: factor)
+            seed: self.seed, sampleLimit: sampleLimit, factor: factor, preferredClouds: self.preferredClouds)
         let options = trial.contenders()
         return self.choice(among: options, self.workload).map { options[$0.index] }
     }

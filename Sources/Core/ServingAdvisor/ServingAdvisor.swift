@@ -13,6 +13,8 @@ public struct ServingAdvisor: Sendable {
     var sampleLimit = 400_000
     var variationSampleLimit = 50_000
     var rateSampleLimit = 20_000
+    /// Empty if all clouds are equally welcome.
+    private(set) var preferredClouds: Set<ServingCloud> = []
 
     /// - Parameter pools: The nodes that can be bought, with prices and boot times.
     public init(traffic: Traffic, workload: Workload, pools: [NodePool], seed: UInt64 = 1) {
@@ -28,6 +30,10 @@ public struct ServingAdvisor: Sendable {
         self.pools = pools
         self.seed = seed
     }
+
+    /// Recommends another cloud than that of the pools only if nothing else meets the latency target. A move to another
+    /// cloud has costs that no list price shows.
+    package mutating func preferCloudOfPools() { self.preferredClouds = ServingCloud.all(of: self.pools) }
 
     /// - Parameter runner: Runs the trials. Every runner gives the same advice.
     public func advice(using runner: some TrialRunner = SerialTrialRunner()) -> Advice {
@@ -56,13 +62,25 @@ public struct ServingAdvisor: Sendable {
         return Advice(
             options: options, recommended: choice?.index, meetsLatency: choice?.meetsLatency ?? false,
             turningPoints: found.flatMap(\.turningPoints), assumptions: assumptions,
-            traffic: Self.figures(load, startSeconds: self.traffic.startSeconds))
+            traffic: Self.figures(load, startSeconds: self.traffic.startSeconds),
+            cheaperInOtherCloud: self.cheaperInOtherCloud(than: recommended, among: options))
+    }
+
+    private func cheaperInOtherCloud(than recommended: ServingOption?, among options: [ServingOption]) -> ServingOption?
+    {
+        let dollars = { (option: ServingOption?) -> Double in option?.figures?.dollarsPerMonth ?? 0 }
+        return options.filter {
+            $0.isInOtherCloud && $0.meetsLatency(of: self.workload) && dollars($0) < dollars(recommended)
+        }.min { dollars($0) < dollars($1) }
     }
 
     func choice(among options: [ServingOption], _ workload: Workload) -> (index: Int, meetsLatency: Bool)? {
         let runnable = options.enumerated().compactMap { index, option in option.figures.map { (index, $0) } }
         let quick = runnable.filter { options[$0.0].meetsLatency(of: workload) }
-        if let best = quick.min(by: { $0.1.dollarsPerMonth < $1.1.dollarsPerMonth }) { return (best.0, true) }
+        let preferred = quick.filter { !options[$0.0].isInOtherCloud }
+        if let best = (preferred.isEmpty ? quick : preferred).min(by: { $0.1.dollarsPerMonth < $1.1.dollarsPerMonth }) {
+            return (best.0, true)
+        }
         // Options within 2 % of the fastest count as equally fast, because the requests are random samples.
         guard let least = runnable.map({ $0.1.latency.quantile(0.99) }).min() else { return nil }
         let fastest = runnable.filter { $0.1.latency.quantile(0.99) <= least * 1.02 }
@@ -105,7 +123,7 @@ public struct ServingAdvisor: Sendable {
     private func comparison(_ load: Load, _ packings: [ReplicaPacking]) -> TrialResult {
         let options = ServingTrial(
             traffic: self.traffic, workload: self.workload, load: load, pools: self.pools, packings: packings,
-            seed: self.seed, sampleLimit: self.sampleLimit, keepsHistory: true
+            seed: self.seed, sampleLimit: self.sampleLimit, keepsHistory: true, preferredClouds: self.preferredClouds
         ).options()
         guard let choice = self.choice(among: options, self.workload) else { return TrialResult(options: options) }
         return TrialResult(options: options, turningPoints: self.turningPoints(from: options[choice.index], packings))
@@ -114,7 +132,7 @@ public struct ServingAdvisor: Sendable {
     private func best(_ workload: Workload, _ load: Load, _ packings: [ReplicaPacking]) -> ServingOption? {
         let options = ServingTrial(
             traffic: self.traffic, workload: workload, load: load, pools: self.pools, packings: packings,
-            seed: self.seed, sampleLimit: self.variationSampleLimit
+            seed: self.seed, sampleLimit: self.variationSampleLimit, preferredClouds: self.preferredClouds
         ).contenders()
         return self.choice(among: options, workload).map { options[$0.index] }
     }

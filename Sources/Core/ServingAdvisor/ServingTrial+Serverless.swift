@@ -56,7 +56,9 @@ extension ServingTrial {
                 instances: instances.counts, times: self.modelCount,
                 cost: platform.chargesInstances || ready > 0 ? instances.counts.map(Double.init) : self.load.work))
         let suffix = ready > platform.minReady ? ", \(ready * self.modelCount) kept ready" : ""
-        return ServingOption(name: platform.name + suffix, kind: .serverless, outcome: .runs(figures))
+        return ServingOption(
+            name: platform.name + suffix, kind: .serverless, outcome: .runs(figures),
+            isInOtherCloud: !self.preferredClouds.isEmpty && !self.preferredClouds.contains(platform.cloud))
     }
 
     /// The option with the fewest warm instances that meets the latency target. If no number meets it, the option with

@@ -14,6 +14,8 @@ struct ServingTrial {
     var factor = 1.0
     /// Whether results include a history for charts.
     var keepsHistory = false
+    /// Empty if all clouds are equally welcome.
+    var preferredClouds: Set<ServingCloud> = []
     /// The monthly cost of the cheapest option so far that meets the latency target. Kubernetes options that cost more
     /// cannot be recommended, so their latency need not be simulated.
     var dollarsToBeat = Double.infinity
@@ -30,7 +32,8 @@ struct ServingTrial {
         options.append(self.bothTogether(besides: options))
         var trial = self
         for terms in [CapacityType.spot, .onDemand] {
-            trial.dollarsToBeat = options.filter(self.isQuick).compactMap(\.figures?.dollarsPerMonth).min() ?? .infinity
+            let rivals = options.filter { self.isQuick($0) && !$0.isInOtherCloud }
+            trial.dollarsToBeat = rivals.compactMap(\.figures?.dollarsPerMonth).min() ?? .infinity
             options = trial.kubernetesOptions(on: [terms]) + options
         }
         return options

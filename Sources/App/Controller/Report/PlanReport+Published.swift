@@ -55,7 +55,8 @@ extension PlanReport {
         self.startingNodes = published.startingNodes
         self.unbound = published.unbound
         self.reviewSpot(
-            saving: SpotRule(pools: settings.pools, interruptions: settings.interruptions).savingWithCheckpoints)
+            saving: SpotRule(pools: settings.pools, interruptions: settings.interruptions).savingWithCheckpoints,
+            savesSeldom: { UnsavedWork(of: $0).isLong })
         var saving = MoveSaving(in: published.snapshot, pools: settings.pools, anchors: published.anchors)
         self.reviewServices(hasPools: !settings.pools.isEmpty) { saving.perHour(leaving: $0)?.saving ?? 0 }
         if !settings.pools.isEmpty { self.reviewKeptMachines { saving.perHour(leaving: $0) } }

@@ -1,3 +1,5 @@
+import SchedulingModel
+
 /// The cloud of a serverless platform or a machine. Traffic is split only within one cloud.
 enum ServingCloud {
     case aws, google, azure
@@ -16,5 +18,11 @@ enum ServingCloud {
         } else {
             return nil
         }
+    }
+
+    /// The clouds of the pools' machines. Empty if the cloud of any machine is unknown.
+    static func all(of pools: [NodePool]) -> Set<ServingCloud> {
+        let clouds = pools.flatMap(\.offerings).map { ServingCloud(instanceType: $0.key.instanceType) }
+        return clouds.contains(nil) ? [] : Set(clouds.compactMap(\.self))
     }
 }

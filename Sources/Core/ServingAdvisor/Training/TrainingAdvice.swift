@@ -1,3 +1,4 @@
+import CapacityPlanner
 public import SchedulingModel
 
 /// The cost of a training job on on-demand and on spot machines.
@@ -23,11 +24,9 @@ public struct TrainingAdvice: Hashable, Sendable {
     }
 
     /// What spot may cost in a market that reclaims machines; nil if the job loses little to an interruption.
-    ///
-    /// `spot` assumes the catalogue's rate of interruptions. On recorded markets, a job that saves nothing for many
-    /// hours costs about as much as on demand.
+    /// `spot` assumes the catalogue's rate of interruptions.
     package var highestSpotDollarsPerMonth: Double? {
-        guard min(self.job.checkpointHours ?? .infinity, self.job.hoursPerWeek) > 1, let spot, let onDemand,
+        guard self.job.unsavedWork.isLong, let spot, let onDemand,
             spot.dollarsPerMonth < onDemand.dollarsPerMonth
         else { return nil }
         return onDemand.dollarsPerMonth
@@ -60,7 +59,7 @@ public struct TrainingAdvice: Hashable, Sendable {
         else { return nil }
         let nodes = (job.gpuCount + cards.deviceCount - 1) / cards.deviceCount
         // Losing one node stops the whole job.
-        let stretch = job.stretch(interruptionsPerHour: Double(nodes) * offering.interruptionsPerHour)
+        let stretch = job.stretch(interruptionsPerHour: offering.interruptionsPerHour(ofAnyOf: nodes))
         guard stretch.isFinite else { return nil }
         let hours = job.hoursPerWeek * Self.weeksPerMonth * stretch
         return Offer(

@@ -1,3 +1,5 @@
+import CapacityPlanner
+
 /// A training job that runs every week.
 public struct WeeklyTraining: Hashable, Sendable {
     public var name = "training"
@@ -10,7 +12,7 @@ public struct WeeklyTraining: Hashable, Sendable {
     /// The time between checkpoints; nil if the job starts from the beginning after an interruption.
     public var checkpointHours: Double?
     /// The time from an interruption until the job continues.
-    public var restartHours = 0.2
+    public var restartHours = InterruptionModel().restartHours
 
     public init(gpuCount: Int, hoursPerWeek: Double) {
         self.gpuCount = gpuCount
@@ -22,19 +24,16 @@ public struct WeeklyTraining: Hashable, Sendable {
 
     var neededMemoryMiB: Double { self.gpuMemoryMiB ?? (self.machine == nil ? Self.assumedMemoryMiB : 0) }
 
-    /// The factor by which interruptions lengthen the job; 1 if there are none. Interruptions are assumed to be
-    /// independent of each other.
-    ///
-    /// Work of c hours that is repeated until it succeeds without an interruption takes (e^(rc) − 1) · (1/r + s) hours
-    /// on average, for r interruptions per hour and s hours to restart. Here c is the time between checkpoints, or the
-    /// whole week's work without checkpoints.
+    /// The time between checkpoints, or the whole week's work without them.
+    private var unsavedHours: Double { min(self.checkpointHours ?? .infinity, self.hoursPerWeek) }
+
+    var unsavedWork: UnsavedWork { UnsavedWork(seconds: Int64(exactly: (self.unsavedHours * 3600).rounded()) ?? 0) }
+
+    /// The factor by which repeats and restarts lengthen the job; 1 if there are no interruptions.
     ///
     /// - Returns: Infinity if the job would practically never finish.
     func stretch(interruptionsPerHour rate: Double) -> Double {
-        let length = self.checkpointHours.map { min($0, self.hoursPerWeek) } ?? self.hoursPerWeek
-        guard rate > 0, length > 0 else { return 1 }
-        guard rate * length < 20 else { return .infinity }
-        let growth = InstanceTimes.exponential(rate * length) - 1
-        return max(1, growth * (1 / rate + self.restartHours) / length)
+        guard rate * self.unsavedHours < 20 else { return .infinity }
+        return self.unsavedWork.stretch(interruptionsPerHour: rate) * (1 + rate * self.restartHours)
     }
 }
