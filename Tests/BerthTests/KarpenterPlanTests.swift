@@ -57,7 +57,7 @@ struct KarpenterPlanTests {
     @Test("a gang on an old and a new node starts whole")
     func oldAndNew() {
         let plan = Plan([Plan.machine(Self.gpu), self.pool(), self.member("a", Self.gpu), self.member("b", Self.gpu)])
-        #expect(plan.table.contains("2 start on 1 new node") && !plan.table.contains("fix: add"), "\(plan.table)")
+        #expect(plan.table.contains("2 pods need 1 new node") && !plan.table.contains("fix: add"), "\(plan.table)")
     }
 
     @Test(

@@ -40,12 +40,26 @@ struct PricingTests {
         arguments: [
             (Self.type, "p4d.24xlarge"), ("cloud.google.com/gke-accelerator: nvidia-tesla-a100", "a2-highgpu-8g"),
             ("nvidia.com/gpu.product: NVIDIA-H100-80GB-HBM3", "USD per hour"),
+            ("karpenter.k8s.aws/instance-gpu-name: h100", "p5.48xlarge"),
+            ("eks.amazonaws.com/instance-family: p4d, karpenter.sh/capacity-type: on-demand", "21.96 USD per hour"),
         ])
     func withoutPools(selector: String, expected: String) {
         let response: CommandResponse = self.plan([Self.job(selecting: selector)])
         #expect(response.standardOutput.contains(expected), "\(response.standardOutput)")
         #expect(response.standardOutput.contains("list prices in us-"))
         #expect(response.status == .somethingPending && response.standardError.isEmpty)
+    }
+
+    @Test(
+        "a manifest that gets no price is told how to get one",
+        arguments: [
+            ("", "the input has no nodes; for a price, select a machine type"),
+            ("karpenter.k8s.aws/instance-gpu-name: z9", "no priced machine for karpenter.k8s.aws/instance-gpu-name=z9"),
+            ("example.com/gpu: h100", "no priced machine for example.com/gpu=h100"),
+        ])
+    func hint(selector: String, expected: String) {
+        let table: String = self.plan([Self.job(selecting: selector)]).standardOutput
+        #expect(table.contains(expected), "\(table)")
     }
 
     @Test("no pool is made up beside nodes, or for a manifest that names no known machine")
@@ -60,9 +74,10 @@ struct PricingTests {
     @Test(
         "the first line has the total of a stated run time, as a range on spot without checkpoints",
         arguments: [
-            ("", "~8.00 USD per hour."),
+            ("", "The pod needs 1 new node for ~8.00 USD per hour."),
             ("berth.dev/run-time: 10h, berth.dev/checkpoint-every: 30m", "per hour, ~80.00 USD for 10.0 hours."),
             ("berth.dev/run-time: 10h", "per hour, ~80.00 to 219.58 USD for 10.0 hours."),
+            ("berth.dev/run-time: 10h, berth.dev/checkpoint-every: 5h", "~80.00 to 219.58 USD for 10.0 hours."),
         ])
     func total(annotations: String, end: String) {
         let table: String = self.plan([Self.job(selecting: Self.type, annotations: annotations)]).standardOutput

@@ -83,10 +83,10 @@ extension Comparison {
     private func titles(_ verdict: Figure.Verdict) -> String? {
         // Small machines make more node-hours, so a replay that buys is judged by its bill.
         let skipped = self.work.autoscaling.buys ? ["idleUSD", "nodeHoursInUse"] : ["idleUSD"]
-        let titles = self.figures.filter { $0.verdict == verdict && $0.isShown && !skipped.contains($0.key) }.map(
-            \.title)
+        let titles = self.figures.filter { $0.verdict == verdict && $0.isShown && !skipped.contains($0.key) }
+            .map { "\($0.title) (\($0.text($0.berth)) instead of \($0.text($0.observed)))" }
         let word = verdict == .better ? "Better" : "Worse"
-        return titles.isEmpty ? nil : "\(word): \(AmountText.list(titles, limit: 2))."
+        return titles.isEmpty ? nil : "\(word) with Berth: \(AmountText.list(titles, limit: 2))."
     }
 
     private var costs: [String] {

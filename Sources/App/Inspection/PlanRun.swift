@@ -172,11 +172,11 @@ package struct PlanRun: Sendable {
         }
         var doubts: [InputDoubt] = doubts
         if listed == nil, settings.findsPools, found.isEmpty, omissions.isEmpty, cluster.snapshot.nodes.isEmpty,
-            !objects.contains(where: { $0.kind == "Pod" && !$0.uid.isEmpty }),
-            let catalog = CatalogPools(for: cluster.snapshot.pods)
+            !objects.contains(where: { $0.kind == "Pod" && !$0.uid.isEmpty }), !cluster.snapshot.pods.isEmpty
         {
-            settings.pools = catalog.pools
-            doubts = doubts.map { $0.code == .missingNodes ? catalog.doubt : $0 }
+            let catalog = CatalogPools(for: cluster.snapshot.pods)
+            settings.pools += catalog.pools
+            doubts = doubts.map { $0.code == .missingNodes && !$0.isLoss ? catalog.doubt : $0 }
         }
         cluster.doubts = doubts + cluster.doubts + [self.doubtOfNamespace(cluster, objects)].compactMap(\.self)
         findings += cluster.findings

@@ -140,6 +140,21 @@ public struct PurchaseReport: Sendable {
         return purchase.pods.isEmpty ? "minimum of the pool" : AmountText.count(purchase.pods.count, "pod")
     }
 
+    /// The price, with the expected cost and the lower bound if these differ from it noticeably.
+    private var hourlyText: String {
+        let (price, expected, least) = (
+            self.plan.pricePerHourMicroUSD, self.plan.expectedCostPerHourMicroUSD, self.plan.lowerBoundPerHourMicroUSD
+        )
+        var text = "\(Self.text(price)) USD per hour"
+        if expected - price > price / 100 {
+            text += ", or \(Self.text(expected)) with the work that interruptions waste"
+        }
+        if Self.text(least) != Self.text(0), expected - least > expected / 100 {
+            text += "; a better choice of nodes may exist, for \(Self.text(least)) at best"
+        }
+        return text
+    }
+
     private var bill: [String] {
         let hours = Set(self.plan.purchases.map { AmountText.oneDecimal(self.hours(of: $0)) }).sorted()
         let (mark, onDemandMark) = (
@@ -147,12 +162,9 @@ public struct PurchaseReport: Sendable {
         )
         let month = mark + Self.dollars(self.month)
         let onDemand = self.onDemandMonth.map { ", on demand \(onDemandMark)\(Self.dollars($0))" } ?? ""
-        let least = Self.text(self.plan.lowerBoundPerHourMicroUSD)
-        let bound = least == Self.text(0) ? "" : "; no other choice of nodes costs less than \(least)"
         let hasEstimate = !(mark + onDemandMark).isEmpty
         return [
-            "  \(mark)\(Self.text(self.plan.pricePerHourMicroUSD)) USD per hour, "
-                + "\(Self.text(self.plan.expectedCostPerHourMicroUSD)) with expected interruptions\(bound)",
+            "  \(mark)\(self.hourlyText)",
             "  \(month) per month at \(hours.joined(separator: " or ")) hours a week\(onDemand)",
         ] + (hasEstimate ? ["  ~ an estimate: set priceFactor or prices in the pool's settings"] : [])
     }

@@ -19,7 +19,7 @@ extension PlanReport {
                 ? style.warning("Nothing is planned: the only work in the input is left out, see below.")
                 : "Nothing to place: no pod is pending."
         }
-        var sentence = ([Self.fit(placed, of: placed + pending)] + self.outcomes()).joined(separator: "; ") + "."
+        var sentence = self.clauses(placedCount: placed).joined(separator: "; ") + "."
         if self.kueueVictimCount > 0 {
             sentence += " Kueue preempts \(AmountText.count(self.kueueVictimCount, "workload"))."
         }
@@ -44,8 +44,10 @@ extension PlanReport {
         return "\(placed) of \(all) pods \(placed == 1 ? "fits" : "fit")"
     }
 
-    /// What happens to the pods that do not fit. Empty if all of them only stay pending and none is placed.
-    private func outcomes() -> [String] {
+    /// How many pods fit, and what happens to the others.
+    private func clauses(placedCount: Int) -> [String] {
+        let all = placedCount + self.plan.pending.count
+        let fit = Self.fit(placedCount, of: all)
         let purchases = self.purchases?.plan.purchases.filter { !$0.pods.isEmpty } ?? []
         let bought = Set(purchases.flatMap(\.pods))
         let gangs = Set(purchases.compactMap(\.group))
@@ -66,19 +68,21 @@ extension PlanReport {
                 staying += 1
             }
         }
-        if staying == self.plan.pending.count, self.plan.assignments.isEmpty { return [] }
+        if staying == all { return [fit] }
         let nodes = AmountText.count(purchases.reduce(0) { $0 + $1.nodeCount }, "new node")
         let price =
             PurchaseReport.mark(purchases)
             + PurchaseReport.text(purchases.reduce(0) { $0.addingSaturated($1.pricePerHourMicroUSD) })
         let total: String = self.totalText(of: purchases).map { ", \($0)" } ?? ""
-        let isAlone = self.plan.assignments.isEmpty && self.plan.pending.count == 1
-        return [
-            (onNewNodes, "start", "on \(nodes) for \(price) USD per hour\(total)"),
+        let offer = "\(nodes) for \(price) USD per hour\(total)"
+        if onNewNodes == all { return [all == 1 ? "The pod needs \(offer)" : "The \(all) pods need \(offer)"] }
+        let outcomes: [String] = [
+            (onNewNodes, "start", "on \(offer)"),
             (afterEvictions, "start", "after evictions"), (soon, "wait", "for capacity that is on its way"),
             (staying, "stay", "pending"),
         ].filter { $0.0 > 0 }.map { count, verb, rest in
-            "\(isAlone ? "it" : String(count)) \(verb)\(count == 1 ? "s" : "") \(rest)"
+            "\(all == 1 ? "it" : String(count)) \(verb)\(count == 1 ? "s" : "") \(rest)"
         }
+        return [fit] + outcomes
     }
 }
