@@ -164,7 +164,7 @@ class Checks:
         return False
 
     def configurations(self) -> None:
-        manual = re.findall(r"```yaml\n(.*?)```", pathlib.Path("docs/reference/configuration.md").read_text(), re.S)[0]
+        manual = re.findall(r"```yaml\n(.*?)```", pathlib.Path("docs/reference/configuration.md").read_text(), re.S)[-1]
         example = helm.values_from_yaml(manual)
         valid = [example, {"pools": "auto"}, {"queue": {"order": "FAIR", "moves": ""}, "health": {"repair": "on"}},
                  pools(NODE_CLAIMS, CLUSTER_API, REQUESTS), pools(FLEET) | AWS,

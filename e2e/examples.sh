@@ -36,6 +36,8 @@ processes+=($!)
 until_true "the API server is up" test -s "$KUBECONFIG"
 
 "$venv/bin/python" e2e/chart_values.py "$bin/berth"
+e2e/documented_outputs.py "$bin/berth"
+step "the commands of the manual print what it shows"
 
 # helm install berth charts/berth -n berth-system --create-namespace --set …
 "$venv/bin/python" - <<'PYTHON'

@@ -28,15 +28,16 @@ struct BerthConfigurationTests {
         #expect(findings.first?.description.hasPrefix(start) == true, "\(findings)")
     }
 
-    @Test("the example in docs/reference/configuration.md is valid and has the described values")
+    @Test("the examples in docs/reference/configuration.md are valid and have the described values")
     func documentedExample() throws {
         let page = URL(filePath: #filePath).deletingLastPathComponent()
             .appending(path: "../../docs/reference/configuration.md").standardized
         let text = try String(contentsOf: page, encoding: .utf8)
-        let example = try #require(text.components(separatedBy: "```yaml\n").dropFirst().first)
-        let yaml = try #require(example.components(separatedBy: "```").first)
-        let (configuration, findings) = BerthConfiguration.read(yaml, file: "configuration.md")
-        #expect(findings.map(\.description) == [])
+        let examples = text.components(separatedBy: "```yaml\n").dropFirst().map {
+            BerthConfiguration.read($0.components(separatedBy: "```")[0], file: "configuration.md")
+        }
+        #expect(examples.flatMap(\.findings).map(\.description) == [])
+        let configuration = try #require(examples.last).configuration
         #expect(configuration.topology.levels?.map(\.name) == ["zone", "row", "rack"])
         #expect(configuration.allReduce.payloadBytes == 1 << 30)
         #expect(configuration.allReduce.nvlinkRates.first?.bytesPerSecond == 64e9)
