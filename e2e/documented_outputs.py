@@ -44,9 +44,12 @@ def main(berth: str) -> int:
             run = subprocess.run([berth, *shlex.split(command)], cwd=ROOT, capture_output=True, text=True, check=False)
             if missing := first_missing(shown, run.stdout):
                 failures += 1
-                print(f"{page.relative_to(ROOT)}: berth {command} does not print\n{missing}\nbut\n{run.stdout}{run.stderr}")
+                print(f"{page.relative_to(ROOT)}: berth {command} does not print\n{missing}")
+                print(f"but\n{run.stdout}{run.stderr}")
     return 1 if failures else 0
 
 
 if __name__ == "__main__":
-    sys.exit(main(str(pathlib.Path(sys.argv[1]).resolve())) if len(sys.argv) == 2 else "usage: documented_outputs.py BERTH")
+    if len(sys.argv) != 2:
+        sys.exit("usage: documented_outputs.py BERTH")
+    sys.exit(main(str(pathlib.Path(sys.argv[1]).resolve())))
