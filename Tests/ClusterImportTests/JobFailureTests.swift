@@ -96,7 +96,7 @@ struct JobFailureTests {
         arguments: [(0, "true", false), (0, "false", true), (2, "true", true)])
     func launchers(limit: Int, consent: String, endsWithNode: Bool) throws {
         let notes = "annotations: {berth.dev/checkpoint-every: 5m, berth.dev/may-be-stopped: '\(consent)'}"
-        let job = Self.job(1, spec: "backoffLimit: \(limit)", status: "failed: \(limit)")
+        let job = Self.job(1, spec: "backoffLimit: \(limit)", status: "failed: \(limit), succeeded: 1")
         let cost = try #require(self.take(job, Self.pod("a", 2, notes)).first).stopCost
         #expect(cost.endsWithNode == endsWithNode && cost.cause.hasNoSuccessor)
     }

@@ -6,7 +6,7 @@ import Testing
 @Suite("What owners want, and how their pods end")
 struct OwnerChangeTests {
     private static func update(_ text: String) -> OwnerUpdate {
-        let objects = ManifestReader.read(text, file: "test.yaml").objects
+        let objects = ManifestReader.read(text, file: "test.yaml").objects.map { $0.trimmed() }
         let importer = IncrementalImporter(configuration: BerthConfiguration())
         _ = importer.take(objects, removed: [])
         return importer.ownerChanges(objects, removed: []).update
@@ -23,11 +23,21 @@ struct OwnerChangeTests {
         #expect(Self.update(pod).podEnds.values.first == end)
     }
 
+    @Test("a pod that Kueue has stopped has not crashed")
+    func kueue() {
+        let status = "{phase: Failed, conditions: [{type: TerminationTarget, status: 'True'}]}"
+        #expect(
+            Self.update("{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {}, status: \(status)}").podEnds.isEmpty
+        )
+    }
+
     @Test(
         "an owner states its number of pods",
         arguments: [
             ("batch/v1", "Job", "spec: {parallelism: 4, completions: 9}, status: {succeeded: 6}", 3),
             ("batch/v1", "Job", "spec: {parallelism: 4}", 4),
+            ("batch/v1", "Job", "spec: {parallelism: 4}, status: {succeeded: 1}", 0),
+            ("batch/v1", "Job", "spec: {parallelism: 4, completions: 4}, status: {failedIndexes: '0-1'}", 2),
             ("batch/v1", "Job", "spec: {suspend: true}", 0),
             ("batch/v1", "Job", "spec: {}, status: {conditions: [{type: Failed, status: 'True'}]}", 0),
             ("apps/v1", "Deployment", "spec: {replicas: 3}, status: {replicas: 3, updatedReplicas: 3}", 3),

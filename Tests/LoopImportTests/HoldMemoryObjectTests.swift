@@ -23,6 +23,7 @@ struct HoldMemoryObjectTests {
                 StandIn(for: workload, because: .moved), on: NodeName("n"), endSeconds: 7)
             (successor.priority, successor.mayPreempt, successor.owner) = (-3, kind == .whole, "team")
             (successor.ownerUID, successor.movedPod, successor.oldNode) = ("u", "p", NodeName("old"))
+            successor.awaitedCount = 4
             successor.requests = ResourceAmounts([.cpu: 500, .nvidiaGPU: 2])
             successor.deviceRequests = [
                 DeviceRequest(

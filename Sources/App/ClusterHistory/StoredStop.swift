@@ -8,6 +8,7 @@ struct StoredStop: Codable, Hashable, Sendable {
 
     var kind: String
     var checkpointSeconds: Int32?
+    var relaunchCheckpointSeconds: Int32?
     var hasLocalData: Bool
     var hasConsent: Bool
     var refusesDisruption: Bool
@@ -21,7 +22,8 @@ struct StoredStop: Codable, Hashable, Sendable {
         let cost = pod.stopCost
         guard cost.cause != .unstated else { return nil }
         self.kind = Self.kinds[cost.kind] ?? ""
-        self.checkpointSeconds = cost.checkpointSeconds.map { Int32(clamping: $0) } ?? cost.relaunchCheckpointSeconds
+        self.checkpointSeconds = cost.checkpointSeconds.map { Int32(clamping: $0) }
+        self.relaunchCheckpointSeconds = cost.relaunchCheckpointSeconds
         (self.hasLocalData, self.hasConsent) = (cost.hasLocalData, cost.hasConsent)
         (self.refusesDisruption, self.isProtected) = (pod.refusesDisruption, pod.isProtected)
         (self.service, self.isSafeToEvict) = (pod.replica?.service.name, pod.replica?.isSafeToEvict)
@@ -39,7 +41,7 @@ struct StoredStop: Codable, Hashable, Sendable {
     func apply(to pod: inout PodState) {
         var cost = StopCost(self.cause)
         (cost.hasLocalData, cost.hasConsent) = (self.hasLocalData, self.hasConsent)
-        if cost.kind == .ends, self.hasConsent { cost.relaunchCheckpointSeconds = self.checkpointSeconds }
+        cost.relaunchCheckpointSeconds = self.relaunchCheckpointSeconds
         pod.stopCost = cost
         pod.refusesDisruption = self.refusesDisruption
         pod.isProtected = self.isProtected

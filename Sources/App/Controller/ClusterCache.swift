@@ -208,6 +208,10 @@ extension ClusterCache {
             self.noteRemoved(object)
             // Keep a newer object that has the same name but another UID.
             guard self.objects[object.key]?.uid == object.uid else { return false }
+            // The version of the deletion tells which versions of a Job have counted its pod.
+            if object.revision > self.objects[object.key]?.revision ?? 0 {
+                self.objects[object.key]?.resourceVersion = object.resourceVersion
+            }
             self.set(object.key, to: nil)
             return true
         }

@@ -51,7 +51,7 @@ extension ControlLoop {
         for (key, end) in update.podEnds.sorted(by: { $0.key < $1.key }) {
             guard let pod = self.pods[key] else { continue }
             if end == .succeeded {
-                self.holds.cancelMove(of: pod.state, in: self.gangs.gang(of: pod.state))
+                self.holds.noteSuccess(of: pod, in: self.gangs.gang(of: pod.state))
             } else if pod.state.group != nil {
                 self.holds.noteCrash(of: pod, mayBeOurs: !self.isLeader && end == .evicted, self.view)
             }

@@ -59,6 +59,7 @@ package enum HoldMemoryObject {
         json["ownerUID"] = successor.ownerUID.map(JSONTree.string)
         json["pod"] = successor.movedPod.map(JSONTree.string)
         json["from"] = successor.oldNode.map { .string($0.rawValue) }
+        json["awaits"] = successor.awaitedCount.map { .integer(Int64($0)) }
         json["requests"] = .object(successor.requests.entries.map { .init($0.name.rawValue, .integer($0.amount)) })
         json["devices"] = .array(successor.deviceRequests.map(Self.json(ofDevices:)))
         return json
@@ -76,6 +77,7 @@ package enum HoldMemoryObject {
         successor.mayPreempt = json["mayPreempt"] == .boolean(true)
         (successor.owner, successor.ownerUID) = (json["owner"]?.string, json["ownerUID"]?.string)
         (successor.movedPod, successor.oldNode) = (json["pod"]?.string, json["from"]?.string.map { NodeName($0) })
+        successor.awaitedCount = json["awaits"]?.integer.map { Int(max(1, $0)) }
         for member in json["requests"]?.members ?? [] {
             successor.requests[ResourceName(member.key)] = max(0, member.value.integer ?? 0)
         }

@@ -145,7 +145,7 @@ struct Evictions: Sendable {
         }
     }
 
-    /// The evictions that wait for their dry runs, their notice or their Job, oldest first.
+    /// The evictions that wait for their dry runs or their notice, oldest first.
     var uncalled: [(number: Int, pods: Eviction)] { self.prepared.sorted { $0.key < $1.key }.map { ($0, $1.pods) } }
 
     /// The evictions whose services have been warned, oldest first. Each is dropped as soon as it is no longer wanted.

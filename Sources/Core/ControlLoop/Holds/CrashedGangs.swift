@@ -36,9 +36,11 @@ struct CrashedGangs: Sendable {
         }
         self.crashes[gang] = crash
         // A failed Job is no part of its gang until the owner has created it again, so the rest seems complete.
-        let count: Int = view.groups[gang]?.hasSeparateJobs == true ? view.holders(of: gang).count : 1
+        let count: Int =
+            self.awaitedCounts[gang]
+            ?? (view.groups[gang]?.hasSeparateJobs == true ? max(1, view.holders(of: gang).count) : 1)
         self.awaitedCounts[gang] =
-            crash.shortRunCount <= Self.shortRunLimit ? max(count, self.awaitedCounts[gang] ?? 1) : nil
+            crash.shortRunCount <= Self.shortRunLimit ? count : nil
         return self.awaitedCounts[gang] != nil
     }
 }

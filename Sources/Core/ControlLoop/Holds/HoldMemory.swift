@@ -16,6 +16,8 @@ package struct HoldMemory: Hashable, Sendable {
         /// The name and the node of a pod that is being moved. Earlier releases did not store them.
         package var movedPod: String?
         package var oldNode: NodeName?
+        /// Set if the gang has crashed: how many members must have a node before it counts as running.
+        package var awaitedCount: Int?
         package var requests = ResourceAmounts()
         package var deviceRequests: [DeviceRequest] = []
 

@@ -14,6 +14,8 @@ struct Holds: Sendable {
     private var successors: [StandIn: [Successor]] = [:]
     /// The gangs for which places are kept, and none of whose members has stopped since.
     private var awaitedMoves: Set<PodGroupKey> = []
+    /// The members that have succeeded, until the next review.
+    private var succeeded: Set<PodKey> = []
     /// The moves that were recalled since the last review.
     private var recalled: Set<StandIn> = []
     /// The launches that wait for the pods of the nodes that they replace.
@@ -36,7 +38,8 @@ struct Holds: Sendable {
     /// Keeps the capacity of a member that has gone, in case its gang is now below its minimum.
     mutating func noteLoss(of pod: ObservedPod, from gang: PodGroupKey, _ owners: Owners, _ now: Instant) {
         let standIn = StandIn(for: .gang(gang), because: .lostMember)
-        guard let node = pod.state.node, pod.isRecreated, pod.wasPlacedByUs, pod.state.usesDevices,
+        guard !self.succeeded.contains(pod.state.key), let node = pod.state.node, pod.isRecreated, pod.wasPlacedByUs,
+            pod.state.usesDevices,
             self.successors[standIn]?.contains(where: { $0.pod == pod.state }) != true
         else { return }
         self.successors[standIn, default: []].append(
@@ -62,6 +65,14 @@ struct Holds: Sendable {
         self.noteLoss(of: pod, from: gang, view.cluster.owners, view.now)
         self.noteRestart(of: gang, evicting: pod.state, view.configuration.wallTime(at: view.now))
         self.restarts[gang]?.owner = owner
+    }
+
+    /// A pod that has succeeded gets no successor, and its gang needs one member less.
+    mutating func noteSuccess(of pod: ObservedPod, in gang: PodGroupKey?) {
+        self.cancelMove(of: pod.state, in: gang)
+        guard let gang else { return }
+        self.succeeded.insert(pod.state.key)
+        if let count = self.crashed.awaitedCounts[gang] { self.crashed.awaitedCounts[gang] = max(1, count - 1) }
     }
 
     mutating func noteEviction(from gang: PodGroupKey) { self.awaitedMoves.remove(gang) }
@@ -176,6 +187,9 @@ struct Holds: Sendable {
                 var stored = HoldMemory.Successor(
                     standIn, on: successor.node, endSeconds: configuration.wallTime(at: successor.end).seconds)
                 stored.take(successor, configuration.planner.queue)
+                if standIn.cause == .lostMember {
+                    stored.awaitedCount = standIn.workload.gang.flatMap { self.crashed.awaitedCounts[$0] }
+                }
                 memory.successors.append(stored)
             }
         }
@@ -189,8 +203,8 @@ struct Holds: Sendable {
         self.restarts.merge(memory.restarts) { own, _ in own }
         for (standIn, stored) in Dictionary(grouping: memory.successors, by: \.standIn) {
             let crashOwner: String? = standIn.workload.gang.flatMap { memory.restarts[$0]?.owner }
-            if standIn.cause == .lostMember, let gang = standIn.workload.gang, crashOwner != nil {
-                self.crashed.awaitedCounts[gang] = self.crashed.awaitedCounts[gang] ?? 1
+            if standIn.cause == .lostMember, let gang = standIn.workload.gang, self.crashed.awaitedCounts[gang] == nil {
+                self.crashed.awaitedCounts[gang] = stored[0].awaitedCount ?? crashOwner.map { _ in 1 }
             }
             guard self.successors[standIn] == nil else { continue }
             if standIn.cause == .moved { self.recalled.insert(standIn) }
@@ -210,6 +224,7 @@ struct Holds: Sendable {
             var arrived: Set<PodKey> = []
             self.successors[standIn]?.removeAll { successor in
                 let earliest = view.configuration.wallTime(at: successor.end - Owners.patienceMillis).seconds
+                guard successor.runningPod(view.pods) == nil else { return false }
                 return view.cluster.pods(on: successor.node).map(\.state).sorted { $0.key < $1.key }.contains {
                     $0.creationSeconds >= earliest && Self.moved($0, view.gangs.gang(of: $0)) == standIn
                         && arrived.insert($0.key).inserted
@@ -228,6 +243,7 @@ struct Holds: Sendable {
     /// - Complexity: Linear in the busy launches, and in the members of the gangs with a hold.
     mutating func review(_ view: ClusterView, isLeader: Bool) {
         self.dropArrived(view)
+        self.succeeded = []
         for (standIn, successors) in self.successors {
             var left: [Successor] = self.isNeeded(standIn, for: successors, view) ? successors : []
             left =

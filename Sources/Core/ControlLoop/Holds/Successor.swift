@@ -35,6 +35,10 @@ extension ClusterView {
             var successor: Successor = known
             guard !self.cluster.owners.hasEnded(successor.owner) else { return nil }
             if standIn.cause == .moved, let pod = successor.runningPod(self.pods) {
+                // Renewed in large steps, because each change is stored.
+                if isLeader, successor.end < self.now + Owners.patienceMillis / 2 {
+                    successor.end = self.now + Owners.patienceMillis
+                }
                 return (isLeader ? gangMoves || self.isBeingMoved(pod) : self.now < successor.end) ? successor : nil
             }
             let gone: Instant? = membersGone ?? self.pods[successor.pod.key].flatMap(self.graceEnd)
@@ -44,9 +48,19 @@ extension ClusterView {
             let needed: Int = standIn.cause == .moved ? count + 1 : 1
             let isDue: Bool =
                 self.cluster.owners.missingPods(of: successor.owner).map { $0 + waiting >= needed } ?? true
-            guard isDue, self.now < successor.end else { return nil }
+            guard isDue, self.now < successor.end, waiting > 0 || !self.hasNewerRevision(successor.pod) else {
+                return nil
+            }
             count += 1
             return successor
+        }
+    }
+
+    /// Whether a rollout has created a replica that waits. It cannot use a place that is kept for the old revision.
+    private func hasNewerRevision(_ pod: PodState) -> Bool {
+        guard pod.group == nil, let service = pod.replica?.service else { return false }
+        return self.cluster.pods(of: service).contains {
+            $0.state.controller != pod.controller && !self.isLeaving($0) && self.place(of: $0) == nil
         }
     }
 

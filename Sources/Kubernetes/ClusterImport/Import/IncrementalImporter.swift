@@ -110,12 +110,13 @@ public final class IncrementalImporter {
         for object in removed {
             guard let key = ObjectKey(object) else { continue }
             if key.kind == .pod { self.removedUIDs[PodKey(namespace: key.namespace, name: key.name)] = object.uid }
-            if key.kind == .pod { self.countFailure(of: object, key, isGone: true) }
+            if key.kind == .pod { self.noteFailure(of: object, key, isGone: true) }
             self.put(nil, key, &changes)
         }
         for object in changed {
             if let key = ObjectKey(object) { self.put(object, key, &changes) }
         }
+        self.objects.countFailures().forEach(self.markDependentsStale)
         self.importNodes(&changes)
         self.expandWorkloads()
         self.countPods()
@@ -309,7 +310,7 @@ public final class IncrementalImporter {
 
     private func putPod(_ object: ManifestObject?, _ key: ObjectKey) {
         let pod = self.pod(PodKey(namespace: key.namespace, name: key.name))
-        if let object { self.countFailure(of: object, key, isGone: false) }
+        if let object { self.noteFailure(of: object, key, isGone: false) }
         let before = pod.object == nil ? nil : pod.wire
         let isNewOrGone = pod.object == nil || object == nil
         pod.object = object
@@ -324,9 +325,8 @@ public final class IncrementalImporter {
         }
     }
 
-    private func countFailure(of pod: ManifestObject, _ key: ObjectKey, isGone: Bool) {
-        self.objects.countFailure(of: pod, replacing: self.pods[key.namespace]?[key.name]?.object, isGone: isGone)
-            .forEach(self.markDependentsStale)
+    private func noteFailure(of pod: ManifestObject, _ key: ObjectKey, isGone: Bool) {
+        self.objects.noteFailure(of: pod, replacing: self.pods[key.namespace]?[key.name]?.object, isGone: isGone)
     }
 
     /// The pod as it exists in the cluster; nil for a pod that its controller has yet to create.

@@ -288,14 +288,16 @@ final class ObjectDirectory {
             + self.jobs.update(key, self) + self.runTimes.put(object, key) + self.updateComputeDomains(key)
     }
 
-    /// Counts a pod that has failed before its Job has.
+    /// Notes a pod that may have failed before its Job has counted it.
     ///
     /// - Parameter old: The pod's last version.
-    /// - Returns: The dependencies that changed.
-    func countFailure(of pod: ManifestObject, replacing old: ManifestObject?, isGone: Bool) -> [Dependency] {
-        guard let job = UncountedFailures.job(ofStopped: pod, isGone: isGone) else { return [] }
-        return self.jobs.note(pod, of: job, isGone: isGone, wasTracked: old?.isTrackedByJob == true, self)
+    func noteFailure(of pod: ManifestObject, replacing old: ManifestObject?, isGone: Bool) {
+        guard let job = UncountedFailures.job(ofStopped: pod, isGone: isGone) else { return }
+        self.jobs.note(pod, of: job, isGone: isGone, wasTracked: old?.isTrackedByJob == true)
     }
+
+    /// - Returns: The dependencies that the noted failures have changed.
+    func countFailures() -> [Dependency] { self.jobs.countFailures(self) }
 
     private func updateComputeDomains(_ key: ObjectKey) -> [Dependency] {
         guard key.kind == .computeDomain else { return [] }

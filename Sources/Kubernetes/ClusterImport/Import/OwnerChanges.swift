@@ -31,7 +31,9 @@ extension IncrementalImporter {
                     }
                     // A deleted pod succeeds if it exits with 0 on SIGTERM.
                     let isDeleted: Bool = object.value["metadata"]?["deletionTimestamp"]?.string != nil
-                    guard isGone || phase == "Succeeded" || phase == "Failed" else { continue }
+                    guard isGone || phase == "Succeeded" || phase == "Failed", !object.wasStoppedByKueue else {
+                        continue
+                    }
                     changes.update.podEnds[PodKey(namespace: object.key.namespace, name: object.key.name)] =
                         object.hasEvictionCondition ? .evicted : phase == "Succeeded" && !isDeleted ? .succeeded : .lost
                 } else if let key = RunTimeIndex.key(
@@ -78,6 +80,11 @@ extension ManifestObject {
     package var hasEvictionCondition: Bool {
         self.value["status"]?["conditions"]?.elements.contains { $0["reason"]?.string == "EvictionByEvictionAPI" }
             ?? false
+    }
+
+    /// Kueue stops the pods of some owners without suspending the owner. That is no crash.
+    fileprivate var wasStoppedByKueue: Bool {
+        self.value["status"]?["conditions"]?.elements.contains { $0["type"]?.string == "TerminationTarget" } ?? false
     }
 
     /// The owner of a pod with this state. That of a replica is its service, which outlasts a rollout.

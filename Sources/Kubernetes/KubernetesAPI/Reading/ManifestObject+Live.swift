@@ -140,7 +140,7 @@ extension KeptMembers {
                 by: "type",
                 [
                     ManifestObject.placedCondition, ManifestObject.workingCondition, "PodResizePending", "PodScheduled",
-                    "Ready", "DisruptionTarget",
+                    "Ready", "DisruptionTarget", "TerminationTarget",
                 ],
                 .whole("type", "status", "reason", "lastTransitionTime"), whole: [ManifestObject.gangHealthyCondition],
                 wholeBy: (

@@ -9,10 +9,12 @@ extension Integration {
         peers: { $0.peersInJob },
         wantedPods: [
             .job: { job in
-                let done: Int64 = job["status"]?["succeeded"]?.integer ?? 0
-                return min(
-                    job["spec"]?["parallelism"]?.integer ?? 1,
-                    (job["spec"]?["completions"]?.integer ?? .max) - max(0, done))
+                let (spec, status) = (job["spec"], job["status"])
+                let failed: Int = IndexRanges(parsing: status?["failedIndexes"]?.string ?? "").count
+                let done: Int64 = max(0, status?["succeeded"]?.integer ?? 0).addingSaturated(Int64(failed))
+                // A Job without `completions` creates no pod after its first success.
+                let left: Int64 = spec?["completions"]?.integer.map { max(0, $0) - done } ?? (done > 0 ? 0 : .max)
+                return min(spec?["parallelism"]?.integer ?? 1, left)
             }
         ],
         gangs: [

@@ -9,6 +9,7 @@ struct JobEvictionIndex {
     private var rules: [PodGroupKey: JobEvictionRules] = [:]
     private var jobsBySet: [PodKey: Set<String>] = [:]
     private var failures: [PodGroupKey: UncountedFailures] = [:]
+    private var jobsToCount: Set<PodGroupKey> = []
 
     static func dependency(_ key: PodGroupKey) -> Dependency { Dependency("what evictions mean to Job \(key)") }
 
@@ -34,7 +35,8 @@ struct JobEvictionIndex {
         switch key.kind {
         case .job:
             jobs = [PodGroupKey(namespace: key.namespace, name: key.name)]
-            self.changeFailures(of: jobs[0], objects) { _ in }
+            self.failures[jobs[0]]?.dropCounted(by: objects.storedObject(.job, key.namespace, key.name))
+            if self.failures[jobs[0]]?.isEmpty == true { self.failures[jobs[0]] = nil }
         case .jobSet:
             let names = self.jobsBySet[PodKey(namespace: key.namespace, name: key.name)] ?? []
             jobs = names.map { PodGroupKey(namespace: key.namespace, name: $0) }
@@ -47,25 +49,18 @@ struct JobEvictionIndex {
         }.map(Self.dependency)
     }
 
-    /// Takes a new version of one of a Job's pods.
+    /// Takes a new version of one of a Job's pods. The next `countFailures` applies it.
     ///
     /// - Parameter wasTracked: Whether its last version had the Job's finalizer.
-    /// - Returns: The dependencies that changed.
-    mutating func note(
-        _ pod: ManifestObject, of job: PodGroupKey, isGone: Bool, wasTracked: Bool, _ objects: ObjectDirectory
-    ) -> [Dependency] {
-        let before: UncountedFailures? = self.failures[job]
-        self.changeFailures(of: job, objects) { $0.note(pod, isGone: isGone, wasTracked: wasTracked) }
-        return self.failures[job] == before ? [] : self.update(ObjectKey(.job, job.namespace, job.name), objects)
+    mutating func note(_ pod: ManifestObject, of job: PodGroupKey, isGone: Bool, wasTracked: Bool) {
+        guard wasTracked || pod.isTrackedByJob || self.failures[job] != nil else { return }
+        self.failures[job, default: UncountedFailures()].note(pod, isGone: isGone, wasTracked: wasTracked)
+        self.jobsToCount.insert(job)
     }
 
-    private mutating func changeFailures(
-        of job: PodGroupKey, _ objects: ObjectDirectory, _ change: (inout UncountedFailures) -> Void
-    ) {
-        var failures: UncountedFailures = self.failures[job] ?? UncountedFailures()
-        change(&failures)
-        failures.dropCounted(by: objects.storedObject(.job, job.namespace, job.name))
-        self.failures[job] = failures.isEmpty ? nil : failures
+    /// - Returns: The dependencies that changed.
+    mutating func countFailures(_ objects: ObjectDirectory) -> [Dependency] {
+        exchange(&self.jobsToCount, with: []).flatMap { self.update(ObjectKey(.job, $0.namespace, $0.name), objects) }
     }
 
     private func read(_ key: PodGroupKey, _ objects: ObjectDirectory) -> JobEvictionRules? {

@@ -48,6 +48,8 @@ struct JobEvictionRules: Equatable {
     let parallelism: Int
     /// With `restartPolicy: OnFailure`, the work ends once the containers of the present pods have restarted so often.
     let containerRestartLimit: Int?
+    /// Whether a failure has counted against the Job, or its JobSet has restarted.
+    let hasUsedRetries: Bool
     /// Whether no other controller sets the Job's `suspend`. A CronJob leaves its Jobs alone.
     let isOnItsOwn: Bool
 
@@ -63,6 +65,7 @@ struct JobEvictionRules: Equatable {
             min(job.spec.parallelism, job.spec.completions ?? .max), job.status.failedCount.addingSaturated(uncounted)
         )
         self.parallelism = podCount
+        self.hasUsedRetries = failedCount > 0 || set?.restartCount ?? 0 > 0
         self.evictions = Allowance(
             JobFailurePolicy.Ending.ofEviction, job, of: set, failedCount: failedCount, podCount: podCount)
         self.peerExits = Allowance([.ofPeer], job, of: set, failedCount: failedCount, podCount: podCount)

@@ -19,6 +19,8 @@ extension OwnedPod {
             ofJob: PodGroupKey(namespace: self.pod.metadata.planNamespace, name: self.owner.name))
     }
 
+    var hasUsedRetries: Bool { self.jobRetries != nil && self.jobRules?.hasUsedRetries == true }
+
     /// Whether a node with eight devices can hold more of the Job's pods than the Job has retries left.
     func jobMayFailWithNode(_ state: PodState) -> Bool {
         guard let retries = state.jobRetries, retries.index == nil, let left = retries.evictionsLeft,

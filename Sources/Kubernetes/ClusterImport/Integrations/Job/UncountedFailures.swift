@@ -6,8 +6,8 @@ import SchedulingModel
 /// The Job controller first lists such a pod in `status.uncountedTerminatedPods`, then removes the pod's finalizer, and
 /// then counts it. Pods and Jobs have separate watches, so a pod without the finalizer still counts until a later version
 /// of its Job has arrived. In doubt a failure counts twice.
-struct UncountedFailures: Equatable {
-    private struct Failure: Equatable {
+struct UncountedFailures {
+    private struct Failure {
         /// The UID of the pod's Job.
         let job: String
         /// Nil while the pod is terminating. Until then `JobLosses` counts it.
