@@ -29,7 +29,9 @@ struct JobFailureTests {
 
     @discardableResult
     private func take(_ changed: String..., removing removed: String = "") -> [PodState] {
-        let read = { ManifestReader.read($0, file: "test.yaml").objects.map { $0.trimmed() } }
+        func read(_ text: String) -> [ManifestObject] {
+            ManifestReader.read(text, file: "test.yaml").objects.map { $0.trimmed() }
+        }
         return self.importer.take(changed.flatMap(read), removed: read(removed)).pods.map(\.state)
     }
 
