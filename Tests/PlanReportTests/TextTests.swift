@@ -116,6 +116,14 @@ struct TextTests {
                 == "relax the required topology to block: the gang fits at that level")
     }
 
+    @Test("in a pause, a fix by hand names the pause as its cause")
+    func fixInPause() {
+        var text = ReasonText(snapshot: SamplePlan.snapshot)
+        text.isPaused = true
+        let fix: Fix = .freePods(pods: [PodKey(namespace: "ml", name: "low")], nodes: [NodeName("a")])
+        #expect(text.message(for: fix) == "evict ml/low from a by hand: Berth preempts nothing until berth resume")
+    }
+
     @Test("a fix by eviction names the budget that currently forbids it", arguments: [(0, true), (1, false)])
     func budget(disruptionsAllowed: Int, isNamed: Bool) {
         let victim = PodState(key: PodKey(namespace: "ml", name: "low"), schedulingPhase: .bound(NodeName("a")))

@@ -11,6 +11,7 @@ extension PlanReport {
             "Berth is paused: it places work on free GPUs, but evicts, moves, buys and deletes nothing, and does not "
             + "replace reclaimed nodes. An administrator ends that with berth resume"
         self.warnings.insert(PlanWarning(code: Self.pauseCode, message: message), at: 0)
+        self.reasons.isPaused = true
         for pod in pods {
             self.hiddenPods[pod] = "Berth is paused, so it evicts nothing and gets no new node for the pod"
         }

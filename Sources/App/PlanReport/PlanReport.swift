@@ -63,7 +63,7 @@ public struct PlanReport: Sendable {
     /// Whether the reader may list only the pods of the namespace that a text is about. See `confined`.
     var isConfined = false
 
-    let reasons: ReasonText
+    var reasons: ReasonText
     let holders: DeviceHolders
     /// For each waiting pod, the position of its workload in `plan.queue`.
     let queuePositions: [PodKey: Int]

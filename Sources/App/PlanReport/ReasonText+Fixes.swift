@@ -96,8 +96,11 @@ extension ReasonText {
         case .preempt(let pods, let nodes):
             return "evict \(Self.list(pods)) of lower priority from \(Self.list(nodes))"
         case .freePods(let pods, let nodes):
-            return "evict \(Self.list(pods)) from \(Self.list(nodes)) by hand: preemptionPolicy is Never, "
-                + "or preemption is paused after earlier evictions"
+            let cause: String =
+                self.isPaused
+                ? "Berth preempts nothing until berth resume"
+                : "preemptionPolicy is Never, or preemption is paused after earlier evictions"
+            return "evict \(Self.list(pods)) from \(Self.list(nodes)) by hand: \(cause)"
         case .addTolerations(let taints, let nodeCount):
             return "tolerate \(Self.text(of: taints)); \(Self.opened(nodeCount))"
         case .addNodes(let count, let like):

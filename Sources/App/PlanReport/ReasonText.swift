@@ -43,6 +43,8 @@ struct ReasonText: Sendable {
     private(set) var unmatchedLabels: [UnmatchedLabels: String] = [:]
     /// The messages of evictions, by their first victim. All members of a gang share one, and it may be long.
     private(set) var evictionMessages: [PodKey: (fix: Fix, message: String)] = [:]
+    /// Whether an operator has paused Berth.
+    var isPaused: Bool = false
 
     /// - Parameter pending: The pods for which messages will be needed.
     init(snapshot: ClusterSnapshot, pending: [PendingPod] = [], reservations: [Reservation] = []) {
