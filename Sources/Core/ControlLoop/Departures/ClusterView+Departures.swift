@@ -8,7 +8,11 @@ extension ClusterView {
     func isDraining(_ node: NodeState) -> Bool { node.departure.isDraining(atSeconds: self.wallSeconds) }
 
     /// Whether `DrainMoves` takes the work off the node now. `Replacements` does that for a bought node that has drifted.
-    func isVacated(_ node: NodeState) -> Bool { self.isDraining(node) || node.isDrifted && self.claim(of: node) == nil }
+    /// A pool's node whose claim is unknown keeps its work, because the pool's budgets may forbid the move.
+    func isVacated(_ node: NodeState) -> Bool {
+        if self.isDraining(node) { return true }
+        return node.isDrifted && node.labels[NodePool.label] == nil && self.claim(of: node) == nil
+    }
 
     func isOnLeavingNode(_ pod: PodState) -> Bool {
         pod.node.flatMap { self.nodes[$0] }?.departure.plannedSeconds != nil

@@ -106,7 +106,13 @@ struct MoveTrials {
         limits.closedNodes = view.emptyBoughtNodes
         // A move to a node that leaves soon would be followed by another move, and perhaps by a purchase.
         let soon = view.wallSeconds.addingSaturated(view.configuration.restMillis / 1000)
-        limits.closedNodes.formUnion(snapshot.nodes.filter { $0.departure.seconds ?? .max < soon }.map(\.name))
+        let driftBudgets: [String: Int] = view.scaleDownLimits(for: .drifted).nodeBudgets
+        for node in snapshot.nodes where (node.departure.seconds ?? Int64.max) < soon {
+            // A drifted node stays while its pool's budget forbids the replacement, which may be for ever.
+            let budget: Int? = view.claim(of: node).flatMap { driftBudgets[$0.pool] }
+            let seconds: Int64 = min(node.drainSeconds ?? Int64.max, node.endSeconds ?? Int64.max)
+            if seconds < soon || (budget ?? Int.max) > 0 { limits.closedNodes.insert(node.name) }
+        }
         return limits
     }
 
