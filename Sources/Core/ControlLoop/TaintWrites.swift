@@ -75,12 +75,16 @@ struct TaintWrites: Sendable {
                 }
             }
         }
-        for node in view.cluster.leavingNodes.sorted().compactMap({ view.nodes[$0] }) {
+        var drains: [(node: NodeName, taint: Taint, isPresent: Bool)] = []
+        for node in view.cluster.leavingNodes.compactMap({ view.nodes[$0] }) {
             let wanted: Taint? = node.drainSeconds.map { .drained(bySeconds: $0, atSeconds: view.wallSeconds) }
             guard case let present = node.taints.first(where: { $0.key == Taint.drainedKey }), present != wanted,
                 let taint = wanted ?? present
             else { continue }
-            self.write(taint, on: node.name, isPresent: wanted != nil, &outbox, view.now)
+            drains.append((node: node.name, taint: taint, isPresent: wanted != nil))
+        }
+        for drain in drains.sorted(by: { $0.node < $1.node }) {
+            self.write(drain.taint, on: drain.node, isPresent: drain.isPresent, &outbox, view.now)
         }
         self.isHiddenByNode = self.isHiddenByNode.filter { view.nodes[$0.key]?.isHiddenFromKarpenter == !$0.value }
         for (name, isHidden) in self.isHiddenByNode.sorted(by: { $0.key < $1.key }) {
