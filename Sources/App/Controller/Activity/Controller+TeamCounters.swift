@@ -1,5 +1,6 @@
 import ClusterImport
 import ControlLoop
+import KubernetesClient
 import PlanReport
 import SchedulingModel
 
