@@ -15,6 +15,7 @@ struct OperatorRecording: LoopWorld {
     var records = RecordsInMemory()
     private(set) var nowMillis: Int64
     private(set) var placed: Set<PodKey> = []
+    private(set) var nominated: Set<PodKey> = []
     private(set) var evicted: Set<PodKey> = []
     private(set) var notified: Set<PodKey> = []
     private let observer = ClusterObserver(configuration: BerthConfiguration())
@@ -22,7 +23,8 @@ struct OperatorRecording: LoopWorld {
 
     /// Begins to lead at this second of the recording.
     init(
-        _ name: String, at second: Int64, guarantee: Int? = nil, gatesLauncher: Bool = false, leads: Bool = true
+        _ name: String, at second: Int64, guarantee: Int? = nil, gatesLauncher: Bool = false, leads: Bool = true,
+        nominates: Bool = false
     ) throws {
         for line in try Self.lines(of: name) {
             var event = try #require(JSONTree(parsing: String(line)))
@@ -38,7 +40,7 @@ struct OperatorRecording: LoopWorld {
         let created = try #require(
             first.object.value["metadata"]?["creationTimestamp"]?.string.flatMap(RFC3339.seconds))
         var configuration = ControlLoopConfiguration.controllerDefaults
-        (configuration.epochMillis, configuration.nominatesReleases) = (created * 1000 - first.millis, false)
+        (configuration.epochMillis, configuration.nominatesReleases) = (created * 1000 - first.millis, nominates)
         configuration.planner.queue.guarantees["\(name)-others"] = guarantee
         (self.loop, self.nowMillis) = (ControlLoop(configuration: configuration), second * 1000)
         var present: [String: ManifestObject] = [:]
@@ -100,6 +102,7 @@ struct OperatorRecording: LoopWorld {
         switch action.kind {
         case .bind, .release: self.placed.insert(action.target.key)
         case .evict: self.evicted.insert(action.target.key)
+        case .nominate where self.loop.configuration.nominatesReleases: self.nominated.insert(action.target.key)
         case .nominate, .read: return
         }
         self.events.append(.finished(action.id, .succeeded))

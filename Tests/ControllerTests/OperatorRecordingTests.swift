@@ -24,7 +24,6 @@ struct OperatorRecordingTests {
         "newer work waits however long the owner takes",
         arguments: [
             ("slow-jobset", 870, 1190), ("slow-lws", 905, 1200), ("again-ignore", 358, 970),
-            ("contest-lws-overlap", 770, 830),
         ])
     func slowOwners(name: String, first: Int, last: Int) throws {
         var world = try OperatorRecording(name, at: Int64(first))
@@ -32,6 +31,13 @@ struct OperatorRecordingTests {
         #expect(
             world.placed.allSatisfy { $0.namespace == name }
                 && world.loop.podUIDs.keys.contains { $0.namespace != name })
+    }
+
+    @Test("a group keeps its nodes if its new leader comes before its old worker goes")
+    func overlap() throws {
+        var world = try OperatorRecording("contest-lws-overlap", at: 770, nominates: true)
+        world.play(until: 830)
+        #expect(Set(world.nominated.map(\.name)) == ["job-1", "job-1-1"])
     }
 
     @Test("a replica that saw the crash before it led gives the gang its nodes")

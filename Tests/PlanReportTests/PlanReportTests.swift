@@ -23,7 +23,9 @@ struct PlanReportTests {
         var node = NodeState(name: NodeName("dra"))
         node.claimableDevices = DeviceInventory(devices: [ClaimableDevice(driver: "gpu.nvidia.com", name: "gpu-0")])
         let report = PlanReport(plan: Plan(), snapshot: ClusterSnapshot(nodes: [node], pods: []))
-        #expect(report.pageDocument(atSeconds: 0).text.contains(#""nodesWithoutGPUs":0,"nodes":[{"name":"dra""#))
+        #expect(
+            report.pageDocument(atSeconds: 0).text.contains(#""nodesWithoutGPUs":0,"levels":[],"nodes":[{"name":"dra""#)
+        )
     }
 
     @Test("the page does not count a claimed network interface as a GPU")

@@ -245,9 +245,16 @@ struct Holds: Sendable {
         self.dropArrived(view)
         self.succeeded = []
         for (standIn, successors) in self.successors {
-            var left: [Successor] = self.isNeeded(standIn, for: successors, view) ? successors : []
+            let isNeeded: Bool = self.isNeeded(standIn, for: successors, view)
+            // A gang that has been placed may yet fail to start. Its places are remembered until its members are bound.
+            let isStarting: Bool =
+                !isNeeded && standIn.cause == .lostMember
+                && standIn.workload.gang.map(view.stayingMembers)?.contains {
+                    $0.state.node == nil && view.place(of: $0) != nil
+                } == true
+            var left: [Successor] = isNeeded || isStarting ? successors : []
             left =
-                standIn.cause == .requeued
+                standIn.cause == .requeued || isStarting
                 ? left.filter { $0.end > view.now } : view.due(left, of: standIn, isLeader: isLeader)
             if left.isEmpty, standIn.cause == .lostMember, let gang = standIn.workload.gang {
                 self.crashed.awaitedCounts[gang] = nil
@@ -293,7 +300,7 @@ struct Holds: Sendable {
     func standIns(_ view: ClusterView) -> [PodKey: PodState] {
         let policy = view.configuration.planner.queue
         var pods = self.spares.standIns
-        for (standIn, successors) in self.successors {
+        for (standIn, successors) in self.successors where self.isNeeded(standIn, for: successors, view) {
             // A recalled stand-in tolerates every taint, and must not keep a node that is being drained.
             pods += successors.enumerated().filter { view.nodes[$1.node]?.isClosed != true }.map {
                 $1.pod.standingIn(standIn, number: $0, on: $1.node, policy)
