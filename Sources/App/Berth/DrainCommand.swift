@@ -49,7 +49,8 @@ struct DrainCommand: AsyncParsableCommand {
 
     func validate() throws {
         guard self.nodes.isEmpty != (self.selector == nil) else {
-            throw ValidationError("name the nodes, or select them with -l, but not both")
+            throw ValidationError(
+                "name the nodes, or select them with -l" + (self.nodes.isEmpty ? "" : ", but not both"))
         }
         if self.selector?.allSatisfy(\.isWhitespace) == true {
             throw ValidationError("-l: an empty selector would select every node")

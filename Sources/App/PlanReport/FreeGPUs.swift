@@ -9,7 +9,7 @@ package struct FreeGPUs: Hashable, Sendable {
         package var freeCount: Int = 0
         /// Unused, but kept for a waiting workload.
         package var reservedCount: Int = 0
-        /// Unused, but on a node that is cordoned, broken, starting or leaving.
+        /// Unused, but on a node that is cordoned, drained, broken, starting or leaving.
         package var unavailableCount: Int = 0
         /// The most free GPUs on one node.
         package var largestFreeCount: Int = 0
@@ -73,7 +73,9 @@ extension PlanReport {
         let (uses, machines) = (self.poolUses(), self.paidMachines())
         var models: [String: FreeGPUs.Model] = [:]
         for node in self.snapshot.nodes {
-            let isAvailable: Bool = !node.isClosed && machines[node.name]?.transition == nil
+            let isAvailable: Bool =
+                !node.isClosed && machines[node.name]?.transition == nil
+                && !node.departure.isDraining(atSeconds: self.atSeconds)
             for use in uses[node.name] ?? [] where use.count > 0 {
                 var model: FreeGPUs.Model = models[use.model] ?? FreeGPUs.Model(name: use.model)
                 model.count += use.count
