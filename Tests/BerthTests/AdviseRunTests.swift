@@ -154,7 +154,7 @@ struct AdviseRunTests {
         #expect(text.contains("Kubernetes and AWS Lambda") && !text.contains("Kubernetes and Azure"))
     }
 
-    @Test("the simulated berth.yaml has no findings and gives the same answer")
+    @Test("the simulated berth.yaml has no findings and gives the same answer within its cloud")
     func configuration() async throws {
         let workloads = ["{secondsPerRequest: 0.2, latencySeconds: 5}", "{gpuMemory: 12Gi, machine: g5.xlarge}"]
         for workload in Sample.first(1, of: workloads) {
@@ -169,7 +169,9 @@ struct AdviseRunTests {
             let second = try await self.respond(Self.traffic, workload: workload, configuration: yaml)
             let again = try #require(
                 try JSONSerialization.jsonObject(with: Data(second.standardOutput.utf8)) as? [String: Any])
-            #expect(again["recommended"] as? String == answer["recommended"] as? String)
+            // The file's pools are in AWS, so that cloud is now preferred.
+            let chosen = answer["recommended"] as? String
+            #expect(again["recommended"] as? String == (chosen == "Azure Functions" ? "AWS Lambda on Arm" : chosen))
             #expect(again["configuration"] as? String == yaml)
         }
     }
