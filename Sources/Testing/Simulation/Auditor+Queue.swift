@@ -59,11 +59,14 @@ extension Auditor {
         _ pod: PodState, from standIn: PodState, in placements: PublishedPlan, _ policy: QueuePolicy
     ) -> Bool {
         let team: String = policy.owner(of: standIn)
-        let held: [PodState] = placements.snapshot.pods.filter {
-            $0.standIn == standIn.standIn || $0.node != nil && !$0.isTerminating && policy.owner(of: $0) == team
-        }
+        let pods: [PodState] = placements.snapshot.pods
+        var shares: TeamShares = TeamShares(
+            holders: pods.filter { $0.node != nil && !$0.isTerminating }, policy: policy)
+        shares.nodes = Dictionary(placements.snapshot.nodes.map { ($0.name, $0) }) { $1 }
+        let model: String? = shares.model(of: standIn.nominatedNode)
+        let held: [PodState] = shares.pods(of: team, on: model) + pods.filter { $0.standIn == standIn.standIn }
         return team != policy.owner(of: pod) && Self.mayPassPurchase(pod, in: placements, policy)
-            && (!policy.guaranteesByModel.isEmpty || held.cardThousandths > 1000 * policy.guarantees[team, default: 0])
+            && held.cardThousandths > shares.guaranteed(to: team, on: model)
     }
 
     /// The node on which the action places its pod. A gated pod is first nominated to its node.
