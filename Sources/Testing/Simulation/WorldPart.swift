@@ -77,7 +77,7 @@ extension ChaosWorld {
 
     /// Berth keeps looking at drifted nodes and at its spending, so the world would never come to rest with them.
     mutating func endRestrictions() {
-        self.note("no more restrictions")
+        self.note("the restrictions end")
         self.endDrift()
         self.endQuota()
         self.month = nil
