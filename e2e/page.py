@@ -134,7 +134,8 @@ def read_queue(browser):
     expect("a queued pod says who is ahead", "behind speech/oldest" in detail)
     expect("work that waits for its turn is not told to add nodes", "Add " not in text(browser, "#list"))
     browser.press("Escape")
-    expect("unusable GPUs can be counted", "3 free that no waiting pod can use" in text(browser, "#strip"))
+    expect("a reserved GPU does not count as free", "1 reserved" in text(browser, "#strip"))
+    expect("unusable GPUs can be counted", "2 free that no waiting pod can use" in text(browser, "#strip"))
 
 
 def read_trouble(browser):
