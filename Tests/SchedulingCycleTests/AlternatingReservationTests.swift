@@ -49,6 +49,26 @@ struct AlternatingReservationTests {
         #expect(try cluster.plan(detail: .pending).reservations.compactMap(\.group?.name) == ["small-a"])
     }
 
+    @Test("the placer comes to rest, although a pod's nomination comes and goes")
+    func withdrawnNomination() throws {
+        var cluster = QueuedCluster(nodes: 1)
+        cluster.run("leaving", 8, on: "n0")
+        cluster.pods[0].isTerminating = true
+        cluster.wait("next", 8, hours: 100) { ($0.priority, $0.mayPreempt) = (10, false) }
+        cluster.wait("huge", 16, hours: 0)
+        var configuration = PlannerConfiguration()
+        (configuration.queue, configuration.preempts) = (cluster.policy, true)
+        var placer = Placer(configuration: configuration)
+        var known = ClusterSnapshot(nodes: [], pods: [])
+        for count in 0..<40 {
+            cluster.pods[1].nominatedNode = count % 2 == 0 ? nil : NodeName("n0")
+            placer.take(cluster.snapshot, after: known.changes(to: cluster.snapshot))
+            known = cluster.snapshot
+            _ = try placer.place(atSeconds: QueuedCluster.now)
+        }
+        #expect(!placer.hasWork)
+    }
+
     @Test("the placer comes to rest, although its own nominations change the cluster", arguments: [false, true])
     func comesToRest(hasAnalyses: Bool) throws {
         var cluster = Self.cluster()

@@ -4,7 +4,7 @@ import Testing
 
 @Suite("Worlds in which an operator pauses Berth and drains nodes")
 struct OperatorTests {
-    @Test("pauses and drains break no rule", arguments: [0, 1] as [UInt64])
+    @Test("pauses and drains break no rule", arguments: [0, 1, 23, 24] as [UInt64])
     func noFinding(seed: UInt64) {
         let outcome = ChaosRun.run(seed: seed)
         #expect(outcome.finding == nil)

@@ -90,8 +90,9 @@ extension ControlLoop {
             && self.cluster.nominees.isEmpty && !self.configuration.nominatesPlannedPods
         guard self.configuration.writesNominations, !isIdle else { return }
         // The closure would copy the whole loop.
-        let own: [Preemption] =
-            plan.preemptions.isEmpty || self.isPaused ? [] : plan.preemptions.filter(self.isCarriedOutByBerth)
+        var own: [Preemption] = plan.preemptions.isEmpty ? [] : plan.preemptions.filter(self.isCarriedOutByBerth)
+        // A preemptor whose victims are already terminating keeps its nodes.
+        if self.isPaused { own.removeAll { !$0.victims.isEmpty } }
         self.nominate(plan, preempting: own, delayed: delayed, now)
         let due: [Preemption] = own.isEmpty ? [] : self.grounds.due(among: own)
         self.evict(self.preemptions.begin(due, isBlind: self.isBlind, self.configuration, now))

@@ -31,7 +31,7 @@ package struct Placer: Sendable {
     private var admittedGroups = AdmittedGroups()
     /// The nodes that the last plan assigned or reserved.
     private var plannedNodes: [PodKey: NodeName] = [:]
-    /// How many plans have withdrawn places since the last change other than a nomination.
+    /// How many plans have withdrawn places or reservations since the last change other than a nomination.
     private var revisionCount = 0
     /// How many workloads all plans so far have tried.
     package private(set) var trialCount = 0
@@ -351,8 +351,11 @@ package struct Placer: Sendable {
 
     /// Moves the workloads that got no capacity to the backlog.
     private mutating func settle(_ round: PlacementRound, _ rules: QueueRules) {
-        self.keeper.settle(round, triesOthers: self.mayRevise)
-        if self.mayRevise { self.noteWithdrawnPlaces(round) }
+        let endsReservation: Bool = self.keeper.settle(round, triesOthers: self.mayRevise)
+        if self.mayRevise {
+            self.noteWithdrawnPlaces(round)
+            if endsReservation || !self.gain.isEmpty { self.revisionCount += 1 }
+        }
         self.plannedNodes = round.nodes
         var patient: Set<Workload> = []
         for key in round.patientPods where patient.count < Self.patientLimit {
@@ -389,6 +392,5 @@ package struct Placer: Sendable {
             guard pod?.node != node else { continue }
             if let pod, !pod.keepsOthersAway { self.gain.note(node) } else { self.gain.noteEverywhere() }
         }
-        if !self.gain.isEmpty { self.revisionCount += 1 }
     }
 }

@@ -58,14 +58,18 @@ struct ReservationKeeper: Sendable {
     }
 
     /// Stores the reservations of a round.
-    mutating func settle(_ round: PlacementRound, triesOthers: Bool) {
+    ///
+    /// - Returns: Whether a workload no longer has its reservation.
+    @discardableResult
+    mutating func settle(_ round: PlacementRound, triesOthers: Bool) -> Bool {
         let reservations: [Reservation] = round.plan.queueReservations
+        let holders: Set<Workload?> = Set(reservations.map(\.workload))
+        let formerHolders: Set<Workload?> = Set(self.memory.reservations.map(\.workload))
         // The next workload may reserve in place of one that has started, or beside a new one.
-        if triesOthers, Set(reservations.map(\.workload)) != Set(self.memory.reservations.map(\.workload)) {
-            self.wantsCandidates = true
-        }
+        if triesOthers, holders != formerHolders { self.wantsCandidates = true }
         self.memory = QueueMemory(
             reservations: reservations, isSettled: true, areIsolated: round.hasIsolatedReservations)
+        return !formerHolders.isSubset(of: holders)
     }
 }
 
