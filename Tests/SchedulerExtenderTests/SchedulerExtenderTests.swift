@@ -75,6 +75,20 @@ struct SchedulerExtenderTests {
         #expect(try [passing("second"), passing("first")] == [[], ["a"]])
     }
 
+    @Test("a planned pod passes beside a newer booking on its node, if both fit")
+    func besideBooking() throws {
+        let (extender, nodes) = (SchedulerExtender(), [NodeState.gpu("a", count: 8)])
+        _ = extender.keepBookings()
+        func passing(_ name: String) throws -> [String] {
+            Self.names(try Self.tree(extender.filter(Self.args(Self.pod(name, gpus: 4), ["a"]))))
+        }
+        extender.publish(try Self.published(nodes, []), uids: [:])
+        #expect(try passing("first") == ["a"])
+        let second = PodState.gpu("second", count: 4)
+        extender.publish(try Self.published(nodes, [second]), uids: [second.key: "uid-second"])
+        #expect(try [passing("third"), passing("second"), passing("third")] == [[], ["a"], []])
+    }
+
     @Test(
         "an unreadable GPU amount or a missing list of nodes gets an error, and books nothing",
         arguments: [

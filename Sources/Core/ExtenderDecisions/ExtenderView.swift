@@ -197,7 +197,8 @@ package struct ExtenderView: Sendable {
             return nodes.map { _ in .busy(.podWaits) }
         }
         var verdicts: [Verdict]
-        if let shape = self.state.independentShape(of: pod) {
+        // The shared verdicts would count a pod's own reservation against it.
+        if !self.reserved.contains(pod), let shape = self.state.independentShape(of: pod) {
             let all = self.verdicts(ofAllLike: pod, shape)
             verdicts = nodes.map { $0.map { all[$0] } ?? .busy(.nodeNotSeen) }
         } else {

@@ -113,8 +113,10 @@ extension ChaosWorld {
         let nodes = offered.map { view.position(of: $0) }
         let verdicts = view.decide(subject, uid: pod.uid, on: nodes)
         interrupt(&view, nodes)
-        guard view.decide(subject, uid: pod.uid, on: nodes) == verdicts else {
-            return ([], "a question about a pod changed the answer for \(pod.state.key)")
+        let again: [ExtenderView.Verdict] = view.decide(subject, uid: pod.uid, on: nodes)
+        if let index = offered.indices.first(where: { again[$0] != verdicts[$0] }) {
+            let change: String = "on \(offered[index]) from \(verdicts[index]) to \(again[index])"
+            return ([], "a question about a pod changed the answer for \(pod.state.key) \(change)")
         }
         let scores = view.scores(of: subject, on: nodes)
         let passing = offered.indices.filter { verdicts[$0] == .fits }.sorted { scores[$0] > scores[$1] }
