@@ -15,8 +15,11 @@ public enum RFC3339 {
             (1...12).contains(month), (1...31).contains(day), hour < 24, minute < 60, second <= 60,
             let offset = self.offsetSeconds(bytes[19...])
         else { return nil }
-        return UTCCalendar.daysSince1970(year: year, month: month, day: day) * 86_400
-            + hour * 3_600 + minute * 60 + second - offset
+        let midnight: Int64 = UTCCalendar.daysSince1970(year: year, month: month, day: day) * 86_400
+        guard day <= 28 || UTCCalendar.monthStart(atSeconds: midnight) == midnight - (day - 1) * 86_400 else {
+            return nil
+        }
+        return midnight + hour * 3_600 + minute * 60 + second - offset
     }
 
     private static func digits(_ bytes: ArraySlice<UInt8>) -> Int64? {
