@@ -111,6 +111,30 @@ struct ProvisioningRequestTests {
         #expect(try await world.names(RecordedWorld.requests) == [])
     }
 
+    @Test("the deletion of a known machine reads only its node, and spares another machine with that node's name")
+    func deletionWithoutList() async throws {
+        let world = RecordedWorld()
+        let provider = await world.provider(of: self.pool())
+        await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request("t", 2)) }
+        try await self.addNodes(["new-1", "new-2"], to: world)
+        let first = try #require(try await provider.grow(self.request("t", 2)).first?.id)
+        let count = world.lossy.requests.count
+        for _ in 0..<2 {
+            await #expect(throws: NodePoolError(.inProgress)) { try await provider.delete([first], of: "gpus") }
+        }
+        #expect(try await self.annotations(of: "new-1", in: world)["berth.dev/owns-disruption"] == nil)
+        var twin = JSONTree(try await world.client.get(.node("new-2")).root)
+        twin["metadata"]?["name"] = "new-1"
+        twin["metadata"]?["resourceVersion"] = nil
+        twin["spec"] = ["providerID": "azure:///vm/other"]
+        try await world.client.delete(.node("new-1"))
+        try await world.client.create(twin, in: .nodes)
+        try await provider.delete([first], of: "gpus")
+        #expect(try await self.annotations(of: "new-1", in: world)["berth.dev/owns-disruption"] == "true")
+        let lists = world.lossy.requests.dropFirst(count).filter { $0.contains("labelSelector") }
+        #expect(lists.count == 3 && lists.allSatisfy { $0.contains("new-1") }, "\(lists)")
+    }
+
     @Test("a new node that runs an ordinary pod is not taken while the request's own node may still come")
     func othersNode() async throws {
         let world = RecordedWorld()

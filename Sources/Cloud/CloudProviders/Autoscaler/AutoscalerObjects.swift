@@ -115,10 +115,13 @@ struct AutoscalerObjects: Sendable {
 
     // MARK: Nodes
 
-    func nodes(with labels: [String: String]) async throws(NodePoolError) -> [AutoscaledNode] {
+    func nodes(with labels: [String: String], named name: String? = nil) async throws(NodePoolError) -> [AutoscaledNode]
+    {
         let selector = labels.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }.joined(separator: ",")
+        let selection: ListSelection = ListSelection(
+            labelSelector: selector, fieldSelector: name.map { "metadata.name=\($0)" })
         do throws(KubernetesError) {
-            return try await self.client.list(.nodes, ListSelection(labelSelector: selector)).objects
+            return try await self.client.list(.nodes, selection).objects
                 .map(AutoscaledNode.init).sorted { $0.name < $1.name }
         } catch { throw NodePoolError(error) }
     }

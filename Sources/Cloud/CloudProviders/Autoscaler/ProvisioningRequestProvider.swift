@@ -22,6 +22,7 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
     private let setting: ProviderSetting.ProvisioningRequests
     private let pool: PoolSettings
     private let memory = LaunchMemory()
+    private let nodeNames: KnownMachines<String> = KnownMachines()
     /// Prevents two launches from claiming the same new node.
     private let gate = SerialGate()
     private let now: @Sendable () -> Int64
@@ -58,13 +59,20 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
     }
 
     public func delete(_ machines: [MachineID], of pool: String) async throws(NodePoolError) {
-        let wanted = Set(machines.map(\.rawValue))
-        for request in try await self.objects.requests(of: pool)
-        where (0..<request.count).contains(where: { wanted.contains(Self.placeholder(request.name, $0)) }) {
-            try await self.objects.delete(request.name)
+        var (nodes, unknown): ([AutoscaledNode], Set<String>) = ([], [])
+        for machine in Set(machines).sorted() {
+            if let name = await self.nodeNames.take(machine, of: pool) {
+                nodes += try await self.nodes(of: pool, named: name).filter { $0.id == machine }
+            } else {
+                unknown.insert(machine.rawValue)
+            }
         }
-        let nodes = try await self.objects.nodes(with: [LaunchLabels.pool: pool]).filter {
-            wanted.contains($0.id.rawValue) && !$0.isLeaving
+        if !unknown.isEmpty {
+            for request in try await self.objects.requests(of: pool)
+            where (0..<request.count).contains(where: { unknown.contains(Self.placeholder(request.name, $0)) }) {
+                try await self.objects.delete(request.name)
+            }
+            nodes += try await self.nodes(of: pool).filter { unknown.contains($0.id.rawValue) }
         }
         for node in nodes {
             // cluster-autoscaler does not remove a node while a ProvisioningRequest books its capacity.
@@ -78,7 +86,7 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
     }
 
     public func machines(of pool: String) async throws(NodePoolError) -> [LaunchedMachine] {
-        let nodes = try await self.objects.nodes(with: [LaunchLabels.pool: pool]).filter { !$0.isLeaving }
+        let nodes = try await self.nodes(of: pool)
         var found = nodes.compactMap(self.machine)
         // Pending nodes are listed under placeholder IDs. Passing such an ID to `delete` cancels the request.
         for request in try await self.objects.requests(of: pool) {
@@ -180,6 +188,7 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
         _ nodes: [AutoscaledNode], _ request: LaunchRequest
     ) async throws(NodePoolError) -> [LaunchedMachine] {
         for node in nodes { try await self.objects.protect(node, true) }
+        await self.nodeNames.note(nodes.map { ($0.id, $0.name) }, of: request.pool, isComplete: false)
         // Delete an atomic request, or cluster-autoscaler would count its booked capacity in addition to the pods on
         // the nodes. A GKE request must exist for as long as its nodes do.
         if self.setting.provisioningClass == .atomic { try await self.objects.delete(request.clientToken) }
@@ -199,6 +208,15 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
     }
 
     // MARK: Machines
+
+    /// The pool's nodes that are not being deleted.
+    ///
+    /// - Parameter name: Nil for all.
+    private func nodes(of pool: String, named name: String? = nil) async throws(NodePoolError) -> [AutoscaledNode] {
+        let nodes: [AutoscaledNode] = try await self.objects.nodes(with: [LaunchLabels.pool: pool], named: name)
+        await self.nodeNames.note(nodes.map { ($0.id, $0.name) }, of: pool, isComplete: name == nil)
+        return nodes.filter { !$0.isLeaving }
+    }
 
     private static func placeholder(_ token: String, _ index: Int) -> String { "\(token)-\(index)" }
 

@@ -23,7 +23,8 @@ public struct NodeClaimProvider: NodePoolProvider {
     private let setting: ProviderSetting.NodeClaims
     private let pool: PoolSettings
     private let memory = LaunchMemory()
-    private let known = KnownClaims()
+    /// A claim keeps its machine, and is deleted with its UID as precondition. So an old entry deletes nothing else.
+    private let known: KnownMachines<MachineClaim.Reference> = KnownMachines()
     private let now: @Sendable () -> Int64
 
     /// - Parameter now: Seconds since 1970.
