@@ -20,7 +20,7 @@ extension ControlLoop {
         self.purchasing.stepDown()
         if isPaused {
             self.placeholders.withdraw()
-            for (number, pods) in self.evictions.uncalled where !self.grounds.stillWants(pods) {
+            for (number, pods) in self.evictions.revocable where !self.grounds.stillWants(pods) {
                 self.take(self.evictions.advance(number, isWanted: false, self.view))
             }
         }

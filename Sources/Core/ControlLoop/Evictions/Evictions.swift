@@ -145,8 +145,13 @@ struct Evictions: Sendable {
         }
     }
 
-    /// The evictions that wait for their dry runs or their notice, oldest first.
-    var uncalled: [(number: Int, pods: Eviction)] { self.prepared.sorted { $0.key < $1.key }.map { ($0, $1.pods) } }
+    /// The evictions that can be dropped at once, oldest first. A job may exit during its checkpoint notice, and then needs
+    /// its destination.
+    var revocable: [(number: Int, pods: Eviction)] {
+        self.prepared.filter { $1.waitEnd == nil || $1.hasWarnedService }.sorted { $0.key < $1.key }.map {
+            ($0, $1.pods)
+        }
+    }
 
     /// The evictions whose services have been warned, oldest first. Each is dropped as soon as it is no longer wanted.
     var warned: [(number: Int, pods: Eviction)] {
