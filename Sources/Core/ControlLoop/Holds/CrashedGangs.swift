@@ -22,6 +22,12 @@ struct CrashedGangs: Sendable {
 
     var restarting: Set<PodGroupKey> { Set(self.awaitedCounts.keys) }
 
+    /// Whether the member belongs to a run that was one short run too many.
+    func isLooping(_ member: PodState, in gang: PodGroupKey) -> Bool {
+        guard let crash = self.crashes[gang] else { return false }
+        return crash.shortRunCount > Self.shortRunLimit && member.runningSinceSeconds <= crash.atSeconds
+    }
+
     /// - Returns: Whether the gang keeps its nodes, spares and age.
     mutating func noteLoss(of member: PodState, from gang: PodGroupKey, owner: String, _ view: ClusterView) -> Bool {
         let now: Int64 = view.wallSeconds

@@ -39,7 +39,7 @@ struct Holds: Sendable {
     mutating func noteLoss(of pod: ObservedPod, from gang: PodGroupKey, _ owners: Owners, _ now: Instant) {
         let standIn = StandIn(for: .gang(gang), because: .lostMember)
         guard !self.succeeded.contains(pod.state.key), let node = pod.state.node, pod.isRecreated, pod.wasPlacedByUs,
-            pod.state.usesDevices,
+            pod.state.usesDevices, !self.crashed.isLooping(pod.state, in: gang),
             self.successors[standIn]?.contains(where: { $0.pod == pod.state }) != true
         else { return }
         self.successors[standIn, default: []].append(
