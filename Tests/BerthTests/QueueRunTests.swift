@@ -64,6 +64,18 @@ struct QueueRunTests {
         #expect(queue.contains("b/short") == (scheduler != "berth"), "\(queue)")
     }
 
+    @Test("the GPUs of a drained node are not free")
+    func drainedNode() {
+        let node = """
+            apiVersion: v1
+            kind: Node
+            metadata: {name: n2, annotations: {berth.dev/drain: 'true'}}
+            status: {allocatable: {cpu: 64, pods: 110, nvidia.com/gpu: 8}}
+            """
+        let queue = self.respond([node]) { $0.listQueue(in: nil) }.standardOutput
+        #expect(queue.contains("0 of 16 free, 4 reserved, 8 on unavailable nodes"), "\(queue)")
+    }
+
     @Test("a namespace's list as JSON still counts the others")
     func json() throws {
         let response = self.respond { request in

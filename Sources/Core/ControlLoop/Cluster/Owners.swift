@@ -20,6 +20,11 @@ struct Owners: Sendable {
         uid.map { self.keys[$0].map { self.states[$0]?.wantedPods == 0 } ?? true } ?? false
     }
 
+    /// How many pods the known owners of these pods want in all.
+    func wantedPods(byOwnersOf pods: [ObservedPod]) -> Int {
+        Set(pods.compactMap(\.owner)).reduce(0) { $0 + Int(Int32(clamping: self.states[$1]?.wantedPods ?? 0)) }
+    }
+
     /// How many more pods the owner will create. Nil if that is unknown.
     func missingPods(of uid: String?) -> Int? {
         guard let uid else { return nil }

@@ -33,7 +33,8 @@ struct DrainMoves {
     init(_ view: ClusterView) {
         guard !view.isPaused, !view.isBlind, case let nodes = view.vacatedNodes, !nodes.isEmpty else { return }
         self.passing = view.passingNodes
-        let (candidates, passing) = (MoveCandidates(view), Set(self.passing))
+        let passing: Set<NodeName> = Set(self.passing)
+        var candidates: MoveCandidates = MoveCandidates(view)
         var seen: Set<PodKey> = []
         for node in nodes {
             for pod in view.workPods(on: node.name).sorted(by: { $0.state.key < $1.state.key })
@@ -43,6 +44,8 @@ struct DrainMoves {
                 let pods: [PodState] = (view.gangs.gang(of: pod.state).map(view.holders) ?? [pod]).map(\.state)
                 seen.formUnion(pods.map(\.key))
                 guard Self.isAtRest(pods, view), candidates.obstacle(to: pods, for: .drain) == nil else { continue }
+                // No node is bought for more pods than may go at once.
+                if pod.replica == nil { candidates.add(job: pods) }
                 self.units.append(
                     Unit(pods: pods, leaving: pods.filter { $0.node.map(passing.contains) == true }.map(\.key)))
             }
@@ -110,9 +113,14 @@ struct DrainMoves {
         return nil
     }
 
-    /// Gives up the bought nodes that a drain has emptied, whatever their pools' minimums and delays are.
+    /// Gives up the bought nodes that a drain has emptied, whatever their pools' minimums are. Until the moves begin, a node
+    /// first waits for work as long as any other.
     static func scaleDowns(_ view: ClusterView) -> [Proposal] {
-        view.vacatedNodes.filter { node in
+        let due: [NodeState] = view.cluster.leavingNodes.sorted().compactMap { view.nodes[$0] }.filter { node in
+            let idleEnd: Instant? = view.scaleDowns.idleSince[node.name].map { $0 + view.idleMillis(of: node.name) }
+            return view.isVacated(node) || node.drainSeconds != nil && idleEnd ?? .max <= view.now
+        }
+        return due.filter { node in
             view.claim(of: node)?.machines(.joined).contains { $0 == node.machine } == true && node.slice == nil
                 && view.scaleDowns[node.name] == nil && view.interrupted.notices[node.name] == nil
                 && !node.refusesDisruption && view.proofForDeleting(node) != nil

@@ -76,11 +76,13 @@ extension ClusterView {
     }
 
     /// Whether the pod runs, and its successor could take another node. A refusal counts for longer than usual, because
-    /// each try may buy nodes.
+    /// each try may buy nodes. A drained replica cannot wait that long.
     func canMove(_ key: PodKey) -> Bool {
-        guard let pod = self.pods[key], pod.state.node != nil, !pod.state.isTerminating else { return false }
+        guard let pod = self.pods[key], let node = pod.state.node, !pod.state.isTerminating else { return false }
+        let isDrained: Bool = pod.replica != nil && self.nodes[node]?.drainSeconds != nil
+        let restMillis: Int64 = isDrained ? 0 : self.configuration.restMillis
         let refusal = self.decisions.refusals[key].flatMap { $0.evictionCount > 0 ? $0.untilMillis : nil }
-        return !pod.isPinnedByOwner && refusal.map { self.now >= $0 + self.configuration.restMillis } ?? true
+        return !pod.isPinnedByOwner && refusal.map { self.now >= $0 + restMillis } ?? true
     }
 
     /// Whether the pods' work goes on if all of them are evicted, whatever the budgets allow now.

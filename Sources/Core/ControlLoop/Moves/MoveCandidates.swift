@@ -31,6 +31,9 @@ struct MoveCandidates {
         }
     }
 
+    /// Counts a job's pods against its retries and its PodDisruptionBudget.
+    mutating func add(job pods: [PodState]) { self.ledger.spend(pods) }
+
     /// - Parameter nodes: Those that count against their pools' budgets. By default, all nodes of the pods.
     func obstacle(to pods: [PodState], for purpose: MovePurpose, leaving nodes: [NodeName]? = nil) -> MoveObstacle? {
         for kind in purpose.respects {

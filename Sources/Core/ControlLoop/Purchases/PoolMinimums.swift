@@ -43,7 +43,7 @@ struct PoolMinimums {
         view.scaleDowns.steps.keys.sorted().filter { name in
             guard case .draining? = view.scaleDowns[name], let node = view.nodes[name], let claim = view.claim(of: node)
             else { return false }
-            return claim.pool == pool && !view.isDraining(node) && view.templates.isUsable(node, claim)
+            return claim.pool == pool && node.drainSeconds == nil && view.templates.isUsable(node, claim)
         }
     }
 

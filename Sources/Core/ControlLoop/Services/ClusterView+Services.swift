@@ -64,13 +64,15 @@ extension ClusterView {
         }
         // Only a ReplicaSet creates a successor while the old pod is still terminating.
         let overlaps = service.name.hasPrefix("Deployment/") || service.name.hasPrefix("ReplicaSet/")
-        let all = self.replicas(
-            among: self.cluster.pods(of: service).map(\.state).filter { !($0.isTerminating && overlaps) }
-        ).replicas
+        let pods: [ObservedPod] = self.cluster.pods(of: service).filter { !($0.state.isTerminating && overlaps) }
+        let all = self.replicas(among: pods.map(\.state)).replicas
+        // Other owners also count pods that are no replicas, or only parts of one.
+        let hasPlainOwner: Bool = (overlaps || service.name.hasPrefix("StatefulSet/")) && all.count == pods.count
+        let wantedCount: Int = hasPlainOwner ? self.cluster.owners.wantedPods(byOwnersOf: pods) : 0
         let ready = all.filter { $0.replica.isReady && $0.pods.allSatisfy(serves) && isWhole($0.pods) }
         let loadingCount = ready.count { self.loadEnd(of: $0) > self.now }
         return ImpliedBudget(
-            replicaCount: max(all.count, self.turns.replicaCount(of: service)), presentCount: all.count,
+            replicaCount: max(all.count, wantedCount, self.turns.replicaCount(of: service)), presentCount: all.count,
             readyCount: ready.count - loadingCount, loadingCount: loadingCount)
     }
 

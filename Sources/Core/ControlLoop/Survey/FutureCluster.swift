@@ -76,6 +76,7 @@ struct FutureCluster {
         let drained: Set<PodKey> = drains.pods
         let offSpot: Set<PodKey> = drained.isEmpty ? anchors : anchors.union(view.podsLeavingSpot(among: snapshot.pods))
         let moves: Set<PodKey> = anchors.union(drained)
+        Self.closeKeptPlaces(among: &pods, to: moves)
         for index in pods.indices where moves.contains(pods[index].key) && pods[index].node != nil {
             let present: PodState
             var successor: PodState
@@ -89,6 +90,26 @@ struct FutureCluster {
         // Sorted, they make each later plan quicker.
         (trial.nodes, trial.pods) = (self.snapshot.nodes, self.snapshot.pods)
         self.trial = trial
+    }
+
+    /// Keeps the pods that have yet to move off the places of earlier moves. Any pod of a controller may take its stand-ins'
+    /// places, so those that no waiting pod needs get a controller of their own.
+    private static func closeKeptPlaces(among pods: inout [PodState], to moves: Set<PodKey>) {
+        guard !moves.isEmpty else { return }
+        var waitingCounts: [ControllerKey: Int] = [:]
+        for pod in pods where moves.contains(pod.key) { waitingCounts[pod.controller] = 0 }
+        for pod in pods where pod.schedulingPhase == .pending && pod.standIn == nil {
+            waitingCounts[pod.controller]? += 1
+        }
+        for (index, pod) in pods.enumerated() {
+            guard let standIn = pod.standIn, standIn.cause == .moved, case .controller(let key) = standIn.workload,
+                let count = waitingCounts[key]
+            else { continue }
+            waitingCounts[key] = count - 1
+            guard count <= 0 else { continue }
+            let own: ControllerKey = ControllerKey(namespace: key.namespace, name: "\(key.name)(moved)")
+            pods[index].standIn = StandIn(for: .controller(own), because: .moved)
+        }
     }
 
     /// The pods with the `LaunchHolds` on all future nodes, in place of those on the present ones.
