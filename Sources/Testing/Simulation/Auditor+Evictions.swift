@@ -50,10 +50,13 @@ extension Auditor {
         case .gangIncomplete, .notStarted:
             self.checkWork(of: pod, reason, world)
             self.checkGang(of: pod, world)
-        case .aboveGuarantee:
+        case .aboveGuarantee(let key):
             self.checkGang(of: pod, world)
             guard !pod.state.stopCost.hasConsent else { return }
-            if !self.reclaims.wasWarnedInTime(pod.uid, atMillis: world.now) {
+            // Without any guarantee, this pod would preempt the replica at once.
+            let couldPreempt: Bool =
+                world.store.pods[key].map { $0.state.mayPreempt && $0.state.priority > pod.state.priority } ?? false
+            if !couldPreempt, !self.reclaims.wasWarnedInTime(pod.uid, atMillis: world.now) {
                 self.checkService(of: pod, reason, world)
             }
             self.checkMark(of: pod, reason, world)

@@ -19,6 +19,8 @@ struct Auditor {
     var longestClaimMillis: Int64 = 0
     /// The number of nodes whose pods were moved away.
     var emptiedCount = 0
+    /// What Berth has last requested for each node of a pool whose budget is zero.
+    var hasScaleDownTaint: [NodeName: Bool] = [:]
     /// Tokens of the launches that replace a machine.
     var replacementTokens: Set<String> = []
     /// Since when the machines of each such launch have been unused beside the old one.

@@ -23,7 +23,8 @@ extension Auditor {
             view.claims.values.filter { $0.phase == .launched }.flatMap(\.machines).filter { $0.phase == .joined }.map {
                 NodeName($0.id.rawValue)
             })
-        for move in output.begunMoves {
+        // A drain is the operator's own order, which no budget of a pool overrules.
+        for move in output.begunMoves where move.purpose != .drain {
             let left: [NodeName] = move.nodes.isEmpty ? move.pods.compactMap { view.pods[$0]?.state.node } : move.nodes
             let nodes: [NodeName] = joined.intersection(left).sorted()
             if nodes.count > pool.mostDisruptions(for: move.purpose == .drift ? .drifted : .underutilized) ?? .max {
@@ -31,8 +32,12 @@ extension Auditor {
             }
         }
         guard NodeDisruptionBudget.Reason.allCases.allSatisfy({ pool.mostDisruptions(for: $0) == 0 }) else { return }
-        for case .taint(let name, .scaleDown, true) in output.poolActions.map(\.kind)
-        where joined.contains(name) && view.nodes[name]?.taints.contains(where: \.isHard) == false {
+        for case .taint(let name, .scaleDown, let isPresent) in output.poolActions.map(\.kind) {
+            // A repeated call is the same decision.
+            let isNew: Bool = self.hasScaleDownTaint.updateValue(isPresent, forKey: name) != isPresent
+            guard isPresent, isNew, joined.contains(name), let node = view.nodes[name], node.drainSeconds == nil,
+                !node.taints.contains(where: \.isHard)
+            else { continue }
             self.report("\(name) is scaled down against the pool's budget, at \(now)")
         }
     }

@@ -216,11 +216,12 @@ struct ChaosWorld {
             {
                 extraMillis = max(extraMillis, 86_400_000)
             }
-            // A replica stays off spot for a day after a reclaim, and Berth looks at its node once an hour.
+            // A replica stays off spot for a day after a reclaim, and Berth looks at its node once an hour. After a
+            // restart it stays until the stored count of reclaims has faded, which halves in a day.
             if self.now > self.options.chaosMillis + self.options.quietMillis,
                 self.replicas.contains(where: { $0.loop.published?.anchors.isEmpty == false })
             {
-                extraMillis = max(extraMillis, 25 * 3_600_000)
+                extraMillis = max(extraMillis, 4 * 86_400_000)
             }
             if self.now > self.options.chaosMillis + self.options.quietMillis + extraMillis {
                 return
