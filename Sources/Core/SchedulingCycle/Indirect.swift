@@ -13,3 +13,7 @@ package struct Indirect<Value: Sendable>: Sendable {
         _modify { yield &self.storage[0] }
     }
 }
+
+extension Indirect: Equatable where Value: Equatable {
+    @inlinable package static func == (lhs: Self, rhs: Self) -> Bool { lhs.wrappedValue == rhs.wrappedValue }
+}

@@ -1,10 +1,11 @@
+import SchedulingCycle
 import SchedulingModel
 
 /// One purchase of machines, as the leader knows it: the claim, and the state that is kept only in memory.
-struct Launch: Hashable {
-    var claim: LaunchClaim
+struct Launch: Equatable {
+    @Indirect var claim: LaunchClaim
     /// The claim as the API server has it; nil if it is not known to be there.
-    var written: LaunchClaim?
+    @Indirect var written: LaunchClaim?
     /// Whether the watch showed the claim's deletion while a write was in progress. The reply to that write may then be
     /// older than the deletion.
     var wasRemovedMeanwhile = false
@@ -75,6 +76,12 @@ struct Launch: Hashable {
 
     /// Whether machines are still to be launched or to join.
     var isUnderWay: Bool { self.claim.phase == .launching || !self.claim.machines(.expected).isEmpty }
+
+    /// The machines that count against the pool's limits: those that exist, or may still appear.
+    var orderedCount: Int { max(self.claim.machines.count, self.isSettled ? 0 : self.claim.count) }
+
+    /// Nil while the launch allows several offerings.
+    var onlyOffering: NodeOffering.ID? { self.claim.range == nil ? self.claim.offeringID : nil }
 
     var awaitsSuccessors: Bool { !self.claim.lost.isEmpty || !self.claim.perhapsLost.isEmpty }
 

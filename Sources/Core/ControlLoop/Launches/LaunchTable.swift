@@ -4,13 +4,15 @@ import SchedulingModel
 /// the few that may have work to do.
 struct LaunchTable: Sendable {
     private(set) var byToken: [String: Launch] = [:]
-    private var tokenByMachine: [MachineID: String] = [:]
+    private(set) var tokenByMachine: [MachineID: String] = [:]
     /// Launches that have changed, or whose nodes have changed, since they were last found to have nothing to do.
     private(set) var busyTokens: Set<String> = []
     /// Launches that may still keep nodes for their work. See `LaunchHolds`.
     private(set) var holdingTokens: Set<String> = []
     /// The number of machines of each offering and launch price that has any.
     private(set) var machineCounts: [PricedOffering: Int] = [:]
+    /// The sum of `Launch.orderedCount` for each `Launch.onlyOffering`, unless it is 0.
+    private(set) var orderedCounts: [NodeOffering.ID?: Int] = [:]
     /// The known ends of machines, in seconds since 1970. It is written only if an end changes, so that comparing it
     /// with an earlier copy is usually O(1).
     private(set) var endSecondsByMachine: [MachineID: Int64] = [:]
@@ -26,8 +28,8 @@ struct LaunchTable: Sendable {
         get { self.byToken[token] }
         set {
             let before = self.byToken[token]?.claim.machines ?? []
-            self.count(self.byToken[token]?.claim, by: -1)
-            self.count(newValue?.claim, by: 1)
+            self.count(self.byToken[token], by: -1)
+            self.count(newValue, by: 1)
             self.noteEnds(of: newValue?.claim, replacing: self.byToken[token]?.claim)
             if let claim = newValue?.claim, claim.group != nil || !claim.work.isEmpty {
                 if self.byToken[token] == nil { self.holdingTokens.insert(token) }
@@ -47,8 +49,10 @@ struct LaunchTable: Sendable {
         }
     }
 
-    private mutating func count(_ claim: LaunchClaim?, by sign: Int) {
-        guard let claim else { return }
+    private mutating func count(_ launch: Launch?, by sign: Int) {
+        guard let launch, case let claim = launch.claim else { return }
+        let ordered: Int = self.orderedCounts[launch.onlyOffering, default: 0] + sign * launch.orderedCount
+        self.orderedCounts[launch.onlyOffering] = ordered == 0 ? nil : ordered
         let offering = PricedOffering(
             offering: NodeOffering.ID(pool: claim.pool, key: claim.offering),
             pricePerHourMicroUSD: claim.pricePerHourMicroUSD)

@@ -21,6 +21,11 @@ extension NodeLaunches {
     /// The client token of the launch that the machine belongs to.
     func token(of machine: MachineID) -> String? { self.table.token(of: machine) }
 
+    /// The nodes whose machines are in a launch.
+    func nodes(in cluster: ObservedState) -> Set<NodeName> {
+        Set(self.table.tokenByMachine.keys.compactMap { cluster.nodeByMachine[$0] })
+    }
+
     // MARK: Pools
 
     /// The pools with their current node counts, including nodes that Berth did not buy, and the minimum that applies
@@ -32,7 +37,7 @@ extension NodeLaunches {
         var pools = view.templates.pools
         for index in pools.indices { pools[index].nodeCount = 0 }
         let positions = Dictionary(pools.indices.map { (pools[$0].name, $0) }) { $1 }
-        var owned: Set<NodeName> = []
+        var owned: Set<NodeName> = self.nodes(in: view.cluster)
         func add(
             _ count: Int, _ machines: [LaunchClaim.Machine], of offering: OfferingKey, to pool: String, price: Int64,
             bound: NodeOffering? = nil
@@ -48,12 +53,17 @@ extension NodeLaunches {
             guard let position else { return }
             pools.add(count, with: nodes.first.flatMap { view.cluster.nodes[$0]?.allocatable }, toPoolAt: position)
         }
-        for launch in self.all {
-            let claim = launch.claim
-            add(
-                max(claim.machines.count, launch.isSettled ? 0 : claim.count), claim.machines, of: claim.offering,
-                to: claim.pool, price: claim.pricePerHourMicroUSD,
-                bound: claim.range == nil ? nil : view.offerings(of: claim).upperBound)
+        for (id, count) in self.table.orderedCounts {
+            if let id, let position = positions[id.pool], let known = view.templates.offering(id.key, in: id.pool) {
+                pools.add(count, of: known, toPoolAt: position)
+                continue
+            }
+            for launch in self.all where launch.onlyOffering == id {
+                let claim: LaunchClaim = launch.claim
+                add(
+                    launch.orderedCount, claim.machines, of: claim.offering, to: claim.pool,
+                    price: claim.pricePerHourMicroUSD, bound: view.offerings(of: claim).upperBound)
+            }
         }
         for (token, orphan) in self.unclaimed.orphans where self[token] == nil {
             add(orphan.machines.count, orphan.machines, of: orphan.offering, to: orphan.pool, price: 0)

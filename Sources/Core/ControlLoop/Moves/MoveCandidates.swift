@@ -15,9 +15,8 @@ struct MoveCandidates {
     init(_ view: ClusterView) {
         self.view = view
         self.ledger = view.ledger()
-        let hasBudgets: Bool = view.templates.pools.contains { !$0.disruptionBudgets.isEmpty }
-        self.budgets = hasBudgets ? view.scaleDownLimits(for: .underutilized).nodeBudgets : [:]
-        self.driftBudgets = hasBudgets ? view.scaleDownLimits(for: .drifted).nodeBudgets : [:]
+        self.budgets = view.scaleDownLimits(for: .underutilized).nodeBudgets
+        self.driftBudgets = view.scaleDownLimits(for: .drifted).nodeBudgets
     }
 
     /// Counts nodes whose pods another move will take away.

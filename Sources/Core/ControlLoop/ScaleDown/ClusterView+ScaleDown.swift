@@ -7,8 +7,9 @@ extension ClusterView {
     /// disruptions in progress.
     func scaleDownLimits(for reason: NodeDisruptionBudget.Reason) -> ConsolidationPlanner.Limits {
         var limits = ConsolidationPlanner.Limits()
-        let disrupted = self.disruptedCounts
-        for pool in self.countedPools {
+        lazy var disrupted: [String: Int] = self.disruptedCounts
+        let hasBudgets: Bool = self.templates.pools.contains { !$0.disruptionBudgets.isEmpty }
+        for pool in hasBudgets ? self.countedPools : self.templates.pools {
             limits.headroom[pool.name] = pool.warmNodes
             guard let most = pool.disruptionLimit(for: reason, atSeconds: self.wallSeconds) else { continue }
             limits.nodeBudgets[pool.name] = most - disrupted[pool.name, default: 0]

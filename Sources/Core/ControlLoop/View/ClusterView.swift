@@ -102,9 +102,7 @@ final class ClusterView: PodLocations, Sendable {
 
     /// The nodes whose machines are in a launch claim. Other nodes in a cloud have machines too, but Berth does not
     /// scale them down.
-    var boughtNodes: Set<NodeName> {
-        Set(self.launches.all.flatMap(\.claim.machines).compactMap { self.cluster.nodeByMachine[$0.id] })
-    }
+    var boughtNodes: Set<NodeName> { self.launches.nodes(in: self.cluster) }
 
     /// A name for each machine of the launch that has no node yet.
     func missingNodes(of launch: Launch) -> [NodeName] {
@@ -179,8 +177,9 @@ final class ClusterView: PodLocations, Sendable {
     /// Machines per pool that are being scaled down or reclaimed.
     var leavingCounts: [String: Int] {
         let closed = self.closedNodes()
+        let tokens: [String] = closed.compactMap { self.nodes[$0]?.machine.flatMap(self.launches.token) }
         var counts: [String: Int] = [:]
-        for launch in self.launches.all {
+        for launch in self.launches.table.busyTokens.union(tokens).compactMap({ self.launches[$0] }) {
             counts[launch.claim.pool, default: 0] += launch.claim.machines.count { machine in
                 machine.phase == .leaving || self.cluster.nodeByMachine[machine.id].map(closed.contains) ?? false
             }

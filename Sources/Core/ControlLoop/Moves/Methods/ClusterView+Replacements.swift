@@ -38,7 +38,8 @@ extension ClusterView {
 
     /// The bought nodes to replace for drift, sorted. A replacement stays for `restMillis`, in case all new nodes drift.
     var driftedNodes: [(name: NodeName, due: Instant)] {
-        self.launches.all.map(\.claim).flatMap { claim in
+        guard !self.cluster.leavingNodes.isEmpty else { return [] }
+        return self.launches.all.map(\.claim).flatMap { claim in
             let bought: Instant = self.configuration.instant(at: WallTime(millis: claim.sinceMillis))
             return claim.machines(.joined).compactMap(self.cluster.node(of:)).filter(\.isDrifted).map {
                 (name: $0.name, due: claim.replaces == nil ? Instant.min : bought + self.configuration.restMillis)

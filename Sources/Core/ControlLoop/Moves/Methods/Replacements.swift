@@ -96,7 +96,9 @@ struct Replacements: Sendable {
         let drifted: [(name: NodeName, due: Instant)] = view.driftedNodes
         // The end of an obstacle, such as a replica that gets ready, may start no cycle.
         if !drifted.isEmpty { self.look(at: view.now + Self.driftMillis) }
-        let dear: [NodeName] = view.nodesWithCheaperOfferings.filter { view.nodes[$0]?.isDrifted == false }
+        let dear: [NodeName] = view.nodesWithCheaperOfferings.filter {
+            view.nodes[$0]?.isDrifted == false && !view.cluster.pods(on: $0).contains(where: \.state.repeatsWork)
+        }
         for first in drifted.filter({ $0.due <= view.now }).map(\.name) + dear where !seen.contains(first) {
             let nodes = view.nodesRestarting(with: first)
             seen.formUnion(nodes)
