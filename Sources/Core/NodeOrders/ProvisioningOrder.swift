@@ -46,6 +46,17 @@ public struct ProvisioningOrder: Hashable, Sendable {
         self.waitSeconds = waitSeconds
     }
 
+    /// Whether a request may take a new node of its group. One without a promise would take another request's node, and
+    /// then end before its own nodes are ordered.
+    ///
+    /// - Parameter all: The states of the pool's requests.
+    package static func takesNodes(_ state: State, among all: [State]) -> Bool {
+        switch state {
+        case .promised, .refused: true
+        case .ignored, .waiting: !all.contains(.promised)
+        }
+    }
+
     /// The next step if the request does not exist.
     ///
     /// - Parameters:

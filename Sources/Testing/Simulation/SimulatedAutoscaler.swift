@@ -53,7 +53,10 @@ extension ChaosWorld {
         let step: ProvisioningOrder.Step
         if let request = self.autoscaler.requests[launch.token] {
             memory.created = [launch.token]
-            for machine in self.newNodes(of: request).prefix(max(0, launch.count - own.count)) {
+            let all: [ProvisioningOrder.State] = self.autoscaler.requests.values.map(\.state)
+            let wantedCount: Int =
+                ProvisioningOrder.takesNodes(request.state, among: all) ? launch.count - own.count : 0
+            for machine in self.newNodes(of: request).prefix(max(0, wantedCount)) {
                 if let error = self.errorInBetween() { return error }
                 if self.isDeniedInBetween() { return .refused(.denied) }
                 self.label(machine, launch.token)

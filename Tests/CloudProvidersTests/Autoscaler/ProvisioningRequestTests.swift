@@ -135,6 +135,17 @@ struct ProvisioningRequestTests {
         #expect(lists.count == 3 && lists.allSatisfy { $0.contains("new-1") }, "\(lists)")
     }
 
+    @Test("a request that the autoscaler has not served yet takes no node of one that it has")
+    func twoRequests() async throws {
+        let world = RecordedWorld()
+        let provider = await world.provider(of: self.pool())
+        for token in ["first", "second"] { _ = try? await provider.grow(self.request(token, 1)) }
+        try await self.set("Provisioned", "True", "CapacityIsProvisioned", of: "first", in: world)
+        try await self.addNodes(["new-1"], to: world)
+        await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request("second", 1)) }
+        #expect(try await provider.grow(self.request("first", 1)).map(\.id.rawValue) == ["new-1"])
+    }
+
     @Test("a new node that runs an ordinary pod is not taken while the request's own node may still come")
     func othersNode() async throws {
         let world = RecordedWorld()

@@ -171,6 +171,10 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
         let new = try await self.objects.nodes(with: labels).filter {
             !before.contains($0.name) && $0.labels[LaunchLabels.launch] == nil && !$0.isLeaving
         }
+        if !new.isEmpty, self.setting.provisioningClass == .atomic, order.state != .promised {
+            let all: [ProvisioningOrder.State] = try await self.objects.requests(of: request.pool).map(\.state)
+            guard ProvisioningOrder.takesNodes(order.state, among: all) else { return [] }
+        }
         var (free, used) = ([AutoscaledNode](), [AutoscaledNode]())
         for node in new where free.count < request.count - count {
             if try await self.objects.runsOthersPods(node) { used.append(node) } else { free.append(node) }
