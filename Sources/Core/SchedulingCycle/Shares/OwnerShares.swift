@@ -15,7 +15,7 @@ struct OwnerShares: Sendable {
     private(set) var podCountByJob: [ControllerKey: Int] = [:]
     /// The number of each owner's pods that wait for devices.
     private(set) var waitingCountByOwner: [String: Int] = [:]
-    /// What the pods that Berth cannot stop will hold once their new nodes have come. Empty without guarantees.
+    /// What will count in `heldFirst` once its new nodes have come. Empty without guarantees.
     private(set) var awaitedThousandthsByOwner: [String: Int] = [:]
     /// The pods that `countAsFirm` has added.
     private(set) var firmPods: Set<PodKey> = []
@@ -46,7 +46,7 @@ struct OwnerShares: Sendable {
 
     private mutating func countIfAwaited(_ pod: PodState, sign: Int) {
         guard !self.policy.guarantees.isEmpty, pod.schedulingPhase == .pending, pod.queueStanding == .awaitsNewNode,
-            !pod.yieldsToGuarantees, !pod.isBriefJob
+            pod.yieldsAfterJobs || !pod.yieldsToGuarantees && !pod.isBriefJob
         else { return }
         self.awaitedThousandthsByOwner.add(sign * pod.cardThousandths, to: self.policy.owner(of: pod))
     }

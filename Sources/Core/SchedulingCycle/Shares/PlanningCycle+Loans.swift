@@ -55,7 +55,7 @@ extension PlanningCycle {
             let nodes: NodeBitset = NodeBitset(capacity: self.state.nodeCount) {
                 confinement.nodes.contains($0) && !reserved.contains($0)
             }
-            if self.placeWhole(unit, on: nodes) { return true }
+            if self.start(unit, on: nodes) { return true }
             if !self.explainIfNothingFits(unit) { self.refuseLoan(to: unit, confinement.refusal, isFinal: false) }
             return self.preempting([unit], on: nodes).isEmpty
         }
@@ -144,7 +144,8 @@ extension PlanningCycle {
             // The awaited pods may be in `shares` already.
             let awaited: Int = self.awaitedThousandths(before: unit, before) - counted[owner, default: 0]
             guard
-                shares.spares(needed + max(0, awaited), for: owner, of: total)
+                total > 0 && shares.unguaranteed(of: total) == total
+                    || shares.spares(needed + max(0, awaited), for: owner, of: total)
                     || owed.isEmpty && self.isFormerBorrower(unit, jobPodCounts)
             else {
                 let most: Int = shares.guarantee(of: owner) + shares.unguaranteed(of: total)
