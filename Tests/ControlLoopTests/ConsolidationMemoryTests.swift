@@ -34,6 +34,22 @@ struct ConsolidationMemoryTests {
         Self.restarted([Self.claim("m1", CapacityWorld.onDemand)], pods: pods)
     }
 
+    @Test("the destination of a move stays, although a shared claim keeps the successor from reserving it")
+    func sharedClaim() {
+        var state = PodState.claiming("a", 1, on: "m1", holding: [0])
+        state.constraints.deviceClaims[0].sharedName = "shared"
+        state.stopCost = StopCost(.checkpoints(seconds: 60))
+        let claims = [Self.claim("m1", CapacityWorld.onDemand), Self.claim("m2", CapacityWorld.spot, replaces: "m1")]
+        var nodes = ["m1", "m2"].map { CapacityWorld.node($0) }
+        for index in nodes.indices { nodes[index].claimableDevices = .gpus(2) }
+        var world = CapacityWorld(
+            nodes: nodes, pods: [ObservedPod(state: state, uid: "a", version: 1, mechanism: .binding)], claims: claims,
+            machines: claims.map { .init(id: $0.machines[0].id, offering: $0.offering, token: $0.token) })
+        world.pass(70_000)
+        #expect(world.briefs.contains { $0.hasPrefix("mark a") })
+        #expect(!world.briefs.contains("taint m2 berth.dev/giving-back"))
+    }
+
     // MARK: Nodes that could not be emptied
 
     @Test(

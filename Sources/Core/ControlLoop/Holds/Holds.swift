@@ -139,6 +139,9 @@ struct Holds: Sendable {
         self.successors[Self.moved(pod, gang)]?.last { $0.pod.key == pod.key }?.node
     }
 
+    /// The nodes to which pods are being moved.
+    var destinations: [NodeName] { self.successors.flatMap { $0.cause == .moved ? $1.map(\.node) : [] } }
+
     /// The successors of the pods that are moved off the node.
     func successors(from node: NodeName) -> [Successor] {
         self.successors.flatMap { $0.cause == .moved ? $1.filter { $0.pod.node == node } : [] }

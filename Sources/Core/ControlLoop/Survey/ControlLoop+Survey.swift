@@ -134,7 +134,9 @@ private struct Draft {
         let spares = SparePurchases(self.loop.holds.spares, outlook, self.view)
         self.add(self.loop.purchasing.reviewLaunches(outlook, minimums, spares, self.view))
         let placed = plan.assignments.map(\.node)
+        // A successor can reserve nothing while the old pod holds what it needs, such as a shared claim.
         let promised = self.loop.holds.spares.nodes.union(plan.reservations.flatMap(\.nodes))
+            .union(self.loop.holds.destinations)
         let idle = IdleNodes(snapshot, wanted: outlook.usedNodes.union(placed).union(promised))
         self.add(idle.keepNeeded(self.view))
         let fallbacks: Set<NodeName> = self.loop.emptyMachines.fallbacks(outlook, self.view)
