@@ -75,18 +75,38 @@ struct LateNewsTests {
         #expect(!world.briefs.contains("forget t-1"))
     }
 
+    private static func unclaimedNode(createdAt seconds: Int64) -> NodeState {
+        var node: NodeState = CapacityWorld.node("m1")
+        node.creationSeconds = seconds
+        node.labels[NodePool.label] = "gpus"
+        node.labels["node.kubernetes.io/instance-type"] = "box-8"
+        node.labels["karpenter.sh/capacity-type"] = "spot"
+        return node
+    }
+
+    @Test("a new leader keeps two launches if it cannot tell which of them has brought the first node")
+    func earlyNodeOfEitherLaunch() {
+        let pods = [Self.pod("g-0", group: "g"), Self.pod("h-0", group: "h")]
+        let gangs = ["g", "h"].map { PodGroup(key: PodGroupKey(namespace: "ml", name: $0), minMember: 1) }
+        var first = CapacityWorld(pods: [pods[0]], groups: gangs)
+        first.write()
+        first.apply(.podChanged(pods[1]))
+        first.write()
+        let second = CapacityWorld(
+            nodes: [Self.unclaimedNode(createdAt: 1_000_000)], pods: pods, groups: gangs,
+            claims: Array(first.written.values))
+        #expect(second.briefs.sorted() == ["launch t-1 1 in a launching []", "launch t-2 1 in a launching []"])
+    }
+
     @Test("a node that registers before its launch is answered counts once")
     func earlyNode() {
         let gangs: [PodGroup] = ["g", "h"].map { PodGroup(key: PodGroupKey(namespace: "ml", name: $0), minMember: 2) }
         var world: CapacityWorld = CapacityWorld(pods: ["g-0", "g-1"].map { Self.pod($0, group: "g") }, groups: gangs)
         world.write()
         world.pass(10_000)
-        var node: NodeState = CapacityWorld.node("m1")
-        node.creationSeconds = 1_000_010
-        node.labels[NodePool.label] = "gpus"
-        node.labels["node.kubernetes.io/instance-type"] = "box-8"
-        node.labels["karpenter.sh/capacity-type"] = "spot"
-        world.apply([.nodeChanged(node)] + ["h-0", "h-1"].map { .podChanged(Self.pod($0, group: "h")) })
+        world.apply(
+            [.nodeChanged(Self.unclaimedNode(createdAt: 1_000_010))]
+                + ["h-0", "h-1"].map { .podChanged(Self.pod($0, group: "h")) })
         #expect(world.briefs.filter { $0.hasPrefix("record t-2") } == ["record t-2 2 in a launching []"])
     }
 }

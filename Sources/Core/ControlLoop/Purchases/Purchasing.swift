@@ -38,8 +38,16 @@ struct Purchasing: Sendable {
             untilMillis: outlook.usedNodes.compactMap { future.starting[$0]?.untilMillis }.min())
         let podsByToken = Dictionary(grouping: outlook.plan.assignments) { future.tokens[$0.node] }
         let short = minimums.poolsInNeed(view)
-        return view.launches.busy.filter { $0.tries == 0 && $0.claim.phase == .launching }.map { launch in
+        let open: [Launch] = view.launches.busy.filter { $0.claim.phase == .launching }
+        let needed: Set<NodeOffering.ID> = Set(
+            open.filter { podsByToken[$0.claim.token] != nil }.map(\.claim.offeringID))
+        lazy var early: [String: [NodeName]] = view.launches.earlyNodes(view.poolView)
+        return open.filter { $0.tries == 0 }.map { launch in
             let token = launch.claim.token
+            // The node that took this launch's work may be another launch's, whose work then needs this machine.
+            if podsByToken[token] == nil, needed.contains(launch.claim.offeringID), early[token]?.isEmpty == false {
+                return .confirmLaunch(token: token, pods: [])
+            }
             if short.contains(launch.claim.pool) || view.awaitsMove(launch) || spares.needs(launch.claim) {
                 return .confirmLaunch(token: token, pods: [])
             }
