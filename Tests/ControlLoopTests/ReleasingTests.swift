@@ -156,6 +156,16 @@ struct ReleasingTests {
         }
     }
 
+    @Test("a gang is not released onto a node that was drained after the nomination")
+    func drained() {
+        var (loop, actions) = Self.leader([Self.pod("a"), Self.pod("b")])
+        _ = Self.confirm(actions, in: &loop, atMillis: 10)
+        var node = NodeState.gpu("n2", count: 8)
+        node.drainSeconds = NodeDeparture.whenFree
+        _ = loop.drive(.nodeChanged(node), atMillis: 50)
+        #expect(Set(loop.drive(.tick, atMillis: 110).steps) == ["nominate a -", "nominate b -"])
+    }
+
     @Test("a member that is deleted in the meantime stops the gang only if it is needed", arguments: [1, 2])
     func deleted(minMember: Int) {
         var (loop, actions) = Self.leader([Self.pod("a"), Self.pod("b")], minMember: minMember)

@@ -15,10 +15,10 @@ struct DrainRule: Hashable, Sendable {
     init() {}
 
     /// - Complexity: Linear in the nodes that leave.
-    init(_ view: ClusterView) {
+    init(_ view: some PodLocations) {
         let all: [Int64] = view.cluster.leavingNodes.compactMap { view.nodes[$0]?.drainSeconds }
         guard !all.isEmpty else { return }
-        let now: Int64 = (view.wallSeconds / 60 + 1) * 60
+        let now: Int64 = (view.configuration.wallTime(at: view.now).seconds / 60 + 1) * 60
         (self.isActive, self.times) = (true, Set(all.filter { $0 > now }).sorted())
         if !self.times.isEmpty { self.nowSeconds = now }
     }
