@@ -81,6 +81,20 @@ struct LoopReservationTests {
         #expect(world.loop.pod(PodKey(namespace: "ml", name: "large"))?.state.nominatedNode == NodeName("a"))
     }
 
+    @Test("binds a released borrower once, although the pod changes during the call")
+    func bindsOnce() {
+        var world = Self.world(Self.pod("large", 8, waited: Self.patience))
+        var short = Self.pod("short", 1, limit: 60)
+        world.apply(.podChanged(short))
+        _ = Self.settle(&world)
+        (short.mechanism, short.pinnedNode, short.isPinnedByUs) = (.scheduler, NodeName("a"), true)
+        for version in UInt64(5)...7 {
+            (short.version, short.state.labels["step"]) = (version, "\(version)")
+            world.apply(.podChanged(short))
+        }
+        #expect(Self.settle(&world) == ["place short a"])
+    }
+
     @Test("an older pod that kube-scheduler places does not keep a gated pod from reserving")
     func foreignPod() {
         var world = Self.world(Self.pod("ordinary", 8, waited: 2 * Self.patience, by: .scheduler))

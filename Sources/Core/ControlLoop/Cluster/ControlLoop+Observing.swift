@@ -74,7 +74,9 @@ extension ControlLoop {
             self.gathering.noteMember(of: key, self.groups[key], now)
         }
         // A placement ends here: it has taken effect or is obsolete. An eviction ends only when the pod is gone.
-        let isSettled = pod.state.node != nil || pod.pinnedNode != nil || pod.state.isTerminating
+        // The binding of a pod that was pinned before is still in progress.
+        let isSettled =
+            pod.state.node != nil || pod.pinnedNode != nil && earlier?.pinnedNode == nil || pod.state.isTerminating
         if isSettled, self.decisions.assignment(of: key) != nil { self.decisions.end(on: key) }
         self.holds.nominations.noteShown(pod.state.nominatedNode, of: key)
         let hasCapacity = pod.schedulerVerdict != nil && self.hasFreeCapacity(forPinned: pod)
