@@ -104,6 +104,9 @@ extension Auditor {
             for pod in pods
             where reported.contains(pod.key) && pod.node == nil && pod.isFirm(among: pods, cluster.budgets) {
                 func fits(_ model: String?) -> Bool {
+                    // Such a gang grows only on the model on which it runs.
+                    let peers: [PodState] = pods.filter { $0.group != nil && $0.group == pod.group && $0.node != nil }
+                    guard peers.allSatisfy({ shares.model(of: $0.node) == model }) else { return false }
                     let wanted: [PodState] = pods.filter {
                         $0.controller == pod.controller && ($0.node == nil || shares.model(of: $0.node) == model)
                             || $0.node != nil && shares.model(of: $0.node) == model

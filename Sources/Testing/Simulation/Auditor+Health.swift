@@ -49,7 +49,7 @@ extension Auditor {
             self.healthCounts.repairs += 1
             // A device plugin that fails again and again is a fault, whatever the agent says.
             if replica.loop.fault(behind: .interrupted(name))?.hasPrefix("refused pods") == true,
-                Self.showBrokenPlugin(refusals.filter { $0.node == name && $0.cause == .allocation })
+                Self.showBrokenPlugin(refusals.filter { $0.node == name && $0.cause == .allocation }, to: replica)
             {
                 continue
             }
@@ -64,10 +64,11 @@ extension Auditor {
     }
 
     /// Whether a node's refusals are too many for a short outage, and are not explained by one large size.
-    private static func showBrokenPlugin(_ refusals: [KubeletRefusal]) -> Bool {
+    private static func showBrokenPlugin(_ refusals: [KubeletRefusal], to replica: SimulatedReplica) -> Bool {
         let times: [Int64] = refusals.map(\.atSeconds).sorted()
         let sizes: Set<ResourceAmounts> = Set(refusals.map(\.devices))
-        return times.count >= 3 && times[times.count - 1] - times[0] >= 60
+        // A jump of its clock stands for time that has passed.
+        return times.count >= 3 && times[times.count - 1] - times[0] + replica.clockOffset / 1000 >= 60
             && (sizes.count > 1 || sizes.first?.entries.map(\.amount) == [1])
     }
 

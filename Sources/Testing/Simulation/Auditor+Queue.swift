@@ -28,7 +28,7 @@ extension Auditor {
             let others = snapshot.pods.filter { $0.node == node.name }
             // What is kept at a higher priority may be borrowed, and is not kept for a lower one.
             let higher = snapshot.pods.filter {
-                $0.standIn != nil && $0.nominatedNode == node.name && $0.priority > pod.priority
+                $0.node == nil && $0.nominatedNode == node.name && $0.priority > pod.priority
             }
             for standIn in snapshot.pods where standIn.nominatedNode == node.name {
                 guard let held = standIn.standIn else { continue }
@@ -37,6 +37,9 @@ extension Auditor {
                     standIn.excludingPause(of: node) == nil,
                     node.takes(standIn, beside: others + higher), !node.takes(standIn, beside: others + [pod])
                 else { continue }
+                // `takes` does not count claimed devices.
+                let claimedCount: Int = others.reduce(standIn.deviceCount) { $0 + $1.claimedDevices.count }
+                if standIn.claimsDevices, claimedCount > node.claimableDevices?.devices.count ?? 0 { continue }
                 if pod.group != nil, let gang = held.workload.gang, Self.lacksOnlyExtraMembers(gang, in: placements) {
                     continue
                 }

@@ -18,6 +18,7 @@ struct MachineUse {
     private var startedPods: Set<PodKey> = []
     private var lastPodEndMillis: Int64 = .min
     private var lastFaultMillis: Int64 = .min
+    private var faultyNodes: Set<NodeName> = []
 
     /// How far a watch may lag.
     private static let lagMillis: Int64 = 5000
@@ -45,6 +46,14 @@ struct MachineUse {
     func purpose(of token: String) -> Census.PurchasePurpose? { self.orders[token]?.purpose }
 
     mutating func note(_ change: SimulatedStore.Change, atMillis now: Int64) {
+        // A node may recover after its replacement was bought.
+        if case .node(let node) = change {
+            if !node.healthFacts.reports.isEmpty {
+                self.faultyNodes.insert(node.name)
+            } else if self.faultyNodes.remove(node.name) != nil {
+                self.lastFaultMillis = now
+            }
+        }
         if case .podGone = change { self.lastPodEndMillis = now }
         guard case .pod(let pod) = change, !pod.state.isDaemonOrStaticPod else { return }
         if pod.state.isTerminating { self.lastPodEndMillis = now }
@@ -54,7 +63,10 @@ struct MachineUse {
     }
 
     mutating func note(fault: String, atMillis now: Int64) {
-        if !Self.harmlessFaults.contains(where: fault.starts(with:)) { self.lastFaultMillis = now }
+        // A policy that denies a launch or a placement leaves its machine without work.
+        if fault.hasSuffix("call rejected") || !Self.harmlessFaults.contains(where: fault.starts(with:)) {
+            self.lastFaultMillis = now
+        }
     }
 
     /// Whether a pod of the order has started sooner, on what other work has left of a node.
