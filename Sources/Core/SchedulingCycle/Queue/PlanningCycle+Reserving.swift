@@ -120,7 +120,7 @@ extension PlanningCycle {
     }
 
     /// - Returns: Whether the unit, which does not fit now, got a reservation.
-    private mutating func reserveNodes(for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
+    mutating func reserveNodes(for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
         guard self.configuration.trial == nil else { return self.keepRealReservation(of: unit) }
         guard !self.isForeign(unit), !self.mustWaitToReserve(unit), !self.isAlreadySatisfied(unit) else { return false }
         if let found = self.search(for: unit) { return self.hold(found, for: unit, becauseOf: cause) }
@@ -133,7 +133,8 @@ extension PlanningCycle {
             unit: unit, rules: self.rules, favoured: favoured, reserved: PodBitset(self.reservations.pods),
             survivors: unit.isBegun ? [:] : self.survivors, rule: self.waitRule(for: unit),
             hasRivals: !self.configuration.foreignPods.isEmpty)
-        let nodes = self.holds.openNodes(for: unit, isExempt: self.isExemptFromLimit(unit), in: &self.state)
+        var nodes = self.holds.openNodes(for: unit, isExempt: self.isExemptFromLimit(unit), in: &self.state)
+        if let allowed = self.guarantees.confined[unit.subject]?.nodes { nodes = nodes.filter(allowed.contains) }
         var near: [Int] = []
         if self.keptReservation(of: unit) != nil {
             var known: NodeBitset = favoured

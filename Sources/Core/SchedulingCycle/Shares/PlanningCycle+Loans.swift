@@ -43,7 +43,7 @@ extension PlanningCycle {
         }
     }
 
-    /// Gives the units that may use only some GPU models their turn. They reserve no nodes, and do not backfill.
+    /// Gives the units that may use only some GPU models their turn. They reserve only once overdue, and do not backfill.
     ///
     /// - Returns: The other units.
     mutating func placingConfined(_ units: ArraySlice<DemandUnit>) -> ArraySlice<DemandUnit> {
@@ -57,7 +57,10 @@ extension PlanningCycle {
             }
             if self.start(unit, on: nodes) { return true }
             if !self.explainIfNothingFits(unit) { self.refuseLoan(to: unit, confinement.refusal, isFinal: false) }
-            return self.preempting([unit], on: nodes).isEmpty
+            if self.preempting([unit], on: nodes).isEmpty { return true }
+            guard self.rules.cause(for: unit.ticket) == .longWait else { return false }
+            self.guarantees.confined[unit.subject] = Confinement(nodes: nodes, refusal: confinement.refusal)
+            return self.reserveNodes(for: unit, becauseOf: .longWait)
         }
         return others[...]
     }
