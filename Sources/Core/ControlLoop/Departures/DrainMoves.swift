@@ -36,20 +36,26 @@ struct DrainMoves {
         let passing: Set<NodeName> = Set(self.passing)
         var candidates: MoveCandidates = MoveCandidates(view)
         var seen: Set<PodKey> = []
-        for node in nodes {
-            for pod in view.workPods(on: node.name).sorted(by: { $0.state.key < $1.state.key })
-            where !seen.contains(pod.state.key) && !view.isLeaving(pod) && pod.state.node != nil
-                && !node.departure.awaitsEnd(of: pod.state, atSeconds: view.wallSeconds)
-            {
-                let pods: [PodState] = (view.gangs.gang(of: pod.state).map(view.holders) ?? [pod]).map(\.state)
-                seen.formUnion(pods.map(\.key))
-                guard Self.isAtRest(pods, view), candidates.obstacle(to: pods, for: .drain) == nil else { continue }
-                // No node is bought for more pods than may go at once.
-                if pod.replica == nil { candidates.add(job: pods) }
-                self.units.append(
-                    Unit(pods: pods, leaving: pods.filter { $0.node.map(passing.contains) == true }.map(\.key)))
-            }
+        for pod in Self.duePods(on: nodes, view) where !seen.contains(pod.state.key) {
+            let pods: [PodState] = (view.gangs.gang(of: pod.state).map(view.holders) ?? [pod]).map(\.state)
+            seen.formUnion(pods.map(\.key))
+            guard Self.isAtRest(pods, view), candidates.obstacle(to: pods, for: .drain) == nil else { continue }
+            // No node is bought for more pods than may go at once.
+            if pod.replica == nil { candidates.add(job: pods) }
+            self.units.append(
+                Unit(pods: pods, leaving: pods.filter { $0.node.map(passing.contains) == true }.map(\.key)))
         }
+    }
+
+    /// The pods that would outlast their nodes. The smallest come first, so that a pod which fits nowhere does not use up its
+    /// Job's retries. Equal ones are in the order of their drains.
+    private static func duePods(on nodes: [NodeState], _ view: ClusterView) -> [ObservedPod] {
+        nodes.flatMap { node in
+            view.workPods(on: node.name).filter {
+                !view.isLeaving($0) && $0.state.node != nil
+                    && !node.departure.awaitsEnd(of: $0.state, atSeconds: view.wallSeconds)
+            }.map { (rank: ($0.state.deviceCount, node.drainSeconds ?? Int64.max, node.name, $0.state.key), pod: $0) }
+        }.sorted { $0.rank < $1.rank }.map(\.pod)
     }
 
     /// Whether nothing else happens to the pods' gang or nodes.
@@ -113,14 +119,23 @@ struct DrainMoves {
         return nil
     }
 
-    /// Gives up the bought nodes that a drain has emptied, whatever their pools' minimums are. Until the moves begin, a node
-    /// first waits for work as long as any other.
-    static func scaleDowns(_ view: ClusterView) -> [Proposal] {
-        let due: [NodeState] = view.cluster.leavingNodes.sorted().compactMap { view.nodes[$0] }.filter { node in
-            let idleEnd: Instant? = view.scaleDowns.idleSince[node.name].map { $0 + view.idleMillis(of: node.name) }
-            return view.isVacated(node) || node.drainSeconds != nil && idleEnd ?? .max <= view.now
+    /// Gives up the bought nodes that a drain has emptied, whatever their pools' minimums and delays are.
+    static func scaleDowns(_ view: ClusterView) -> [Proposal] { Self.scaleDowns(of: view.vacatedNodes, view) }
+
+    /// Gives up idle nodes ahead of their drains, if their pools are too full to buy for waiting pods.
+    static func scaleDowns(for unserved: [UnservedPod], _ view: ClusterView) -> [Proposal] {
+        guard !view.cluster.leavingNodes.isEmpty else { return [] }
+        let fullPools: Set<String?> = Set(unserved.flatMap(\.fullPools).map(\.name))
+        let idle: [NodeName] = view.scaleDowns.idleSince.filter { $1 + view.idleMillis(of: $0) <= view.now }.keys
+            .sorted()
+        let nodes: [NodeState] = idle.compactMap { view.nodes[$0] }.filter {
+            $0.drainSeconds != nil && fullPools.contains(view.claim(of: $0)?.pool)
         }
-        return due.filter { node in
+        return Self.scaleDowns(of: nodes, view)
+    }
+
+    private static func scaleDowns(of nodes: [NodeState], _ view: ClusterView) -> [Proposal] {
+        nodes.filter { node in
             view.claim(of: node)?.machines(.joined).contains { $0 == node.machine } == true && node.slice == nil
                 && view.scaleDowns[node.name] == nil && view.interrupted.notices[node.name] == nil
                 && !node.refusesDisruption && view.proofForDeleting(node) != nil

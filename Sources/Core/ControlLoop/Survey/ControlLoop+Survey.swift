@@ -155,6 +155,7 @@ private struct Draft {
             self.add([.retryUnusableOfferings])
             let found = try self.loop.purchasing.buyForPods(outlook, (plan, snapshot), self.view)
             self.add(found.proposals)
+            self.add(DrainMoves.scaleDowns(for: found.purchases.unserved, self.view))
             purchases = found.purchases
         }
         let isDecided = outlook.demand.isEmpty || purchases != nil
