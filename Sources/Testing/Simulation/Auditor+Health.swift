@@ -67,8 +67,11 @@ extension Auditor {
     private static func showBrokenPlugin(_ refusals: [KubeletRefusal], to replica: SimulatedReplica) -> Bool {
         let times: [Int64] = refusals.map(\.atSeconds).sorted()
         let sizes: Set<ResourceAmounts> = Set(refusals.map(\.devices))
+        guard let first = times.first, let last = times.last else { return false }
         // A jump of its clock stands for time that has passed.
-        return times.count >= 3 && times[times.count - 1] - times[0] + replica.clockOffset / 1000 >= 60
+        let skipped: Int64 = replica.clockJumps.filter { (first...last).contains($0.atSeconds) }
+            .reduce(0) { $0 + max(0, $1.seconds) }
+        return times.count >= 3 && last - first + skipped >= 60
             && (sizes.count > 1 || sizes.first?.entries.map(\.amount) == [1])
     }
 

@@ -187,6 +187,7 @@ extension ChaosWorld {
         }
         for call in calls { self.perform(call) }
         self.replicas[index].clockOffset += jump
+        self.replicas[index].clockJumps.append((self.now / 1000, jump / 1000))
         self.apply(.tick, to: index)
     }
 

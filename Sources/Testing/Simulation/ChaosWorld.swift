@@ -221,7 +221,7 @@ struct ChaosWorld {
             if self.now > self.options.chaosMillis + self.options.quietMillis,
                 self.replicas.contains(where: { $0.loop.published?.anchors.isEmpty == false })
             {
-                extraMillis = max(extraMillis, 4 * 86_400_000)
+                extraMillis = max(extraMillis, (self.leaderSinceMillis > 1000 ? 96 : 25) * 3_600_000)
             }
             if self.now > self.options.chaosMillis + self.options.quietMillis + extraMillis {
                 return

@@ -18,7 +18,9 @@ struct MachineUse {
     private var startedPods: Set<PodKey> = []
     private var lastPodEndMillis: Int64 = .min
     private var lastFaultMillis: Int64 = .min
+    private var lastDenialMillis: Int64 = .min
     private var faultyNodes: Set<NodeName> = []
+    private var recoveryMillis: [NodeName: Int64] = [:]
 
     /// How far a watch may lag.
     private static let lagMillis: Int64 = 5000
@@ -46,12 +48,11 @@ struct MachineUse {
     func purpose(of token: String) -> Census.PurchasePurpose? { self.orders[token]?.purpose }
 
     mutating func note(_ change: SimulatedStore.Change, atMillis now: Int64) {
-        // A node may recover after its replacement was bought.
         if case .node(let node) = change {
             if !node.healthFacts.reports.isEmpty {
                 self.faultyNodes.insert(node.name)
             } else if self.faultyNodes.remove(node.name) != nil {
-                self.lastFaultMillis = now
+                self.recoveryMillis[node.name] = now
             }
         }
         if case .podGone = change { self.lastPodEndMillis = now }
@@ -63,9 +64,15 @@ struct MachineUse {
     }
 
     mutating func note(fault: String, atMillis now: Int64) {
-        // A policy that denies a launch or a placement leaves its machine without work.
-        if fault.hasSuffix("call rejected") || !Self.harmlessFaults.contains(where: fault.starts(with:)) {
-            self.lastFaultMillis = now
+        if !Self.harmlessFaults.contains(where: fault.starts(with:)) { self.lastFaultMillis = now }
+        if fault.hasSuffix("call rejected") { self.lastDenialMillis = now }
+    }
+
+    /// Whether a pod of the order runs on a node that has recovered since, or has not started after a denied call.
+    private func hasRecoveryOrDenial(_ order: Order, _ world: ChaosWorld) -> Bool {
+        order.pods.contains { pod in
+            guard let node = world.store.pods[pod]?.state.node else { return self.lastDenialMillis >= order.millis }
+            return self.recoveryMillis[node] ?? .min >= order.millis - Self.lagMillis
         }
     }
 
@@ -90,7 +97,7 @@ struct MachineUse {
             $0.state.usesDevices && !order.knownPods.contains($0.key)
         }
         guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasWorkEnded, !hasLaterWork,
-            !Self.hasFilledGap(order, world)
+            !Self.hasFilledGap(order, world), !self.hasRecoveryOrDenial(order, world)
         else { return nil }
         let fate: String = order.pods.allSatisfy(self.startedPods.contains) ? "had other nodes" : "did not start"
         return "no pod has used \(machine.id) of \(machine.token): \(order.pods) \(fate), at \(world.now)"

@@ -27,6 +27,7 @@ struct SimulatedReplica {
     var pauseEndMillis: Int64?
     /// How far the process's clock is ahead of the simulation's, after suspensions and jumps.
     var clockOffset: Int64 = 0
+    var clockJumps: [(atSeconds: Int64, seconds: Int64)] = []
     /// UIDs of the pods whose release or binding the process has requested.
     var committed: [PodKey: String] = [:]
     /// Evictions that the process has requested and that were not refused: the pod's UID, and the last planning cycle
