@@ -84,6 +84,13 @@ struct PricingTests {
         #expect(table.prefix { !$0.isNewline }.hasSuffix(end), "\(table)")
     }
 
+    @Test("a long job without checkpoints gets a range for the month too, and no saving from a calm market")
+    func monthlyRange() {
+        let table = self.plan([Self.job(selecting: Self.type, annotations: "berth.dev/run-time: 40h")]).standardOutput
+        #expect(table.contains("~$5824.07 to $15985.16 per month"), "\(table)")
+        #expect(table.contains("next step: ") && !table.contains("would save about"), "\(table)")
+    }
+
     @Test("a limit's message prices only the nodes that a gang lacks")
     func limit() {
         let table: String = self.plan(

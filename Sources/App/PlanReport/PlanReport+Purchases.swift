@@ -114,7 +114,8 @@ public struct PurchaseReport: Sendable {
 
     // MARK: Table
 
-    func section(_ style: TableStyle) -> [String] {
+    /// - Parameter highestPrice: What a purchase may cost for each hour of useful work.
+    func section(_ style: TableStyle, highestPrice: (Purchase) -> Int64) -> [String] {
         guard !self.plan.purchases.isEmpty else { return [] }
         var columns = AlignedColumns()
         columns.add("NODES", "INSTANCE TYPE", "ZONE", "CAPACITY TYPE", "USD/HOUR", "ON DEMAND", "FOR")
@@ -128,7 +129,7 @@ public struct PurchaseReport: Sendable {
                 } ?? "-",
                 Self.purpose(of: purchase))
         }
-        return [style.heading("To buy")] + columns.lines(indentation: 2) + self.bill
+        return [style.heading("To buy")] + columns.lines(indentation: 2) + self.bill(upTo: highestPrice)
             + self.plan.knownMarkets.compactMap { offering in
                 offering.lesson.map { "  \(offering.key): \($0.evidence.text(correcting: $0.listedRate))" }
             }
@@ -155,12 +156,13 @@ public struct PurchaseReport: Sendable {
         return text
     }
 
-    private var bill: [String] {
+    private func bill(upTo highestPrice: (Purchase) -> Int64) -> [String] {
         let hours = Set(self.plan.purchases.map { AmountText.oneDecimal(self.hours(of: $0)) }).sorted()
         let (mark, onDemandMark) = (
             Self.mark(self.plan.purchases), Self.mark(self.plan.purchases, \.isOnDemandPriceEstimated)
         )
-        let month = mark + Self.dollars(self.month)
+        let most: Double = self.monthlyUSD(highestPrice) ?? 0
+        let month = mark + Self.dollars(self.month) + (most > self.month ? " to \(Self.dollars(most))" : "")
         let onDemand = self.onDemandMonth.map { ", on demand \(onDemandMark)\(Self.dollars($0))" } ?? ""
         let hasEstimate = !(mark + onDemandMark).isEmpty
         return [

@@ -87,32 +87,40 @@ extension PlanReport {
         return values.isEmpty ? [] : [.init("checkpointSavings", .array(values))]
     }
 
+    private var workRepeatingOnNewSpot: [Unprepared] {
+        guard self.newNodes.values.contains(where: { $0.capacityType == .spot }) else { return [] }
+        return self.unpreparedWork.filter {
+            $0.pods[0].stopCost.kind == .repeats && $0.pods.contains { self.newNodes[$0.key]?.capacityType == .spot }
+        }
+    }
+
     /// The price of a purchase assumes a calm market. On recorded markets, long work that repeats costs about as much
     /// on spot as on demand (docs/benchmarks.md).
     func repeatedWorkSection(_ style: TableStyle) -> [String] {
-        guard self.newNodes.values.contains(where: { $0.capacityType == .spot }) else { return [] }
-        let repeating = self.unpreparedWork.filter {
-            $0.pods[0].stopCost.kind == .repeats && $0.pods.contains { self.newNodes[$0.key]?.capacityType == .spot }
-        }
+        let repeating: [Unprepared] = self.workRepeatingOnNewSpot
         guard let advice = repeating.first?.pods[0].stopCost.advice else { return [] }
         return [
             style.heading("Without checkpoints, a long run saves little on spot"),
             "  an interruption restarts \(AmountText.list(Set(repeating.map(\.name)).sorted())) from the beginning",
             "  expect a bill between the price on spot and the price on demand",
-        ] + (self.checkpointSavings.isEmpty ? ["  next step: \(advice)"] : [])
+            "  next step: \(advice)",
+        ]
     }
 
+    /// Leaves out the work of `repeatedWorkSection`, because its saving in a calm market is far too low.
     func checkpointSection(_ style: TableStyle) -> [String] {
-        guard !self.checkpointSavings.isEmpty else { return [] }
-        let total = PurchaseReport.text(self.checkpointSavings.reduce(0) { $0.addingSaturated($1.perHourMicroUSD) })
+        let ranged: Set<String> = Set(self.workRepeatingOnNewSpot.map(\.name))
+        let savings: [CheckpointSaving] = self.checkpointSavings.filter { !ranged.contains($0.workload) }
+        guard !savings.isEmpty else { return [] }
+        let total = PurchaseReport.text(savings.reduce(0) { $0.addingSaturated($1.perHourMicroUSD) })
         var columns = AlignedColumns()
         columns.add("WORKLOAD", "USD/HOUR", "A STOP", "NEXT STEP")
-        for saving in self.checkpointSavings.prefix(Self.shownSavings) {
+        for saving in savings.prefix(Self.shownSavings) {
             columns.add(
                 saving.workload, PurchaseReport.text(saving.perHourMicroUSD), "\(saving.cost.kind.name) it",
                 saving.cost.advice ?? "")
         }
-        let others = self.checkpointSavings.count - Self.shownSavings
+        let others = savings.count - Self.shownSavings
         return [style.heading("Checkpoints and retries would save about \(total) USD per hour on spot")]
             + columns.lines(indentation: 2)
             + (others > 0 ? ["  and \(others) more; -o json has all"] : [])

@@ -10,7 +10,7 @@ extension PlanReport {
             self.warningSection(style), self.queuedSection(style), self.gangSection(style),
             self.singlesSection(style), self.pendingSection(style), self.queueSection(style),
             self.shareSection(style), self.moveSection(style), self.preemptionSection(style),
-            self.purchases?.section(style) ?? [],
+            self.purchases?.section(style, highestPrice: self.highestPrice) ?? [],
             self.repeatedWorkSection(style), self.checkpointSection(style),
             self.healthSection(style),
             self.summarySection(style),
