@@ -11,7 +11,8 @@ class Browser:
     """One tab. Every call waits for its answer."""
 
     def __init__(self, width, height):
-        self.profile = tempfile.TemporaryDirectory(prefix="berth-browser-")
+        # Chromium's helper processes may still write to the profile after the browser has exited.
+        self.profile = tempfile.TemporaryDirectory(prefix="berth-browser-", ignore_cleanup_errors=True)
         ours_in, theirs_out = os.pipe()
         theirs_in, ours_out = os.pipe()
 
