@@ -268,7 +268,16 @@ struct SnapshotDigest {
 
     private mutating func mix(_ term: NodeSelectorTerm) {
         self.mix(term.labels)
-        self.mix(term.fields)
+        self.mix(UInt64(term.fields.count))
+        for field in term.fields {
+            // `EmptyMachines` lists hundreds of nodes here, for each pod of a gang.
+            guard case .isNotIn(let names) = field.condition else {
+                self.mix([field])
+                continue
+            }
+            self.mix("not " + field.key)
+            for name in names { self.mix(name) }
+        }
     }
 
     private mutating func mix(_ requirements: [LabelRequirement]) {
