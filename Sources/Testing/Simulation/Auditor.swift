@@ -21,6 +21,8 @@ struct Auditor {
     var emptiedCount = 0
     /// What Berth has last requested for each node of a pool whose budget is zero.
     var hasScaleDownTaint: [NodeName: Bool] = [:]
+    /// The nodes that have a notice, and so leave whatever Berth decides.
+    var noticedNodes: Set<NodeName> = []
     /// Tokens of the launches that replace a machine.
     var replacementTokens: Set<String> = []
     /// Since when the machines of each such launch have been unused beside the old one.

@@ -36,7 +36,7 @@ extension Auditor {
             // A repeated call is the same decision.
             let isNew: Bool = self.hasScaleDownTaint.updateValue(isPresent, forKey: name) != isPresent
             guard isPresent, isNew, joined.contains(name), let node = view.nodes[name], node.drainSeconds == nil,
-                !node.taints.contains(where: \.isHard)
+                !node.taints.contains(where: \.isHard), !self.noticedNodes.contains(name)
             else { continue }
             self.report("\(name) is scaled down against the pool's budget, at \(now)")
         }

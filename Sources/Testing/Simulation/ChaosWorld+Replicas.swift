@@ -98,6 +98,8 @@ extension ChaosWorld {
         }
         for record in output.noticeRecords {
             self.note("replica \(index) notes \(record.node) \(record.source): \(record.kind)")
+            if case .noticed = record.kind { self.auditor.noticedNodes.insert(record.node) }
+            if case .lifted = record.kind { self.auditor.noticedNodes.remove(record.node) }
         }
         for move in output.begunMoves {
             self.note("replica \(index) moves \(move.pods) for \(move.purpose)")

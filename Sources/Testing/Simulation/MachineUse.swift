@@ -96,7 +96,9 @@ struct MachineUse {
         let hasLaterWork: Bool = world.store.pods.values.contains {
             $0.state.usesDevices && !order.knownPods.contains($0.key)
         }
-        guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasWorkEnded, !hasLaterWork,
+        let hasOutlivedNotice: Bool = order.pods.compactMap { world.store.pods[$0]?.state.node }
+            .contains(where: world.auditor.noticedNodes.contains)
+        guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded, !hasLaterWork,
             !Self.hasFilledGap(order, world), !self.hasRecoveryOrDenial(order, world)
         else { return nil }
         let fate: String = order.pods.allSatisfy(self.startedPods.contains) ? "had other nodes" : "did not start"
