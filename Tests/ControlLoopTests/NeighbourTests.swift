@@ -77,6 +77,21 @@ struct NeighbourTests {
         #expect(sizes == [5, 2, 1])
     }
 
+    @Test("the back-off grows although each refused order is repeated with fewer nodes")
+    func growingBackoff() {
+        var world = CapacityWorld(
+            pods: (0..<2).map { Self.pod("p\($0)") }, pool: Self.pool { $0.launchWaitSeconds = 900 })
+        var orders = 0
+        for _ in 0..<360 {
+            world.write()
+            for case .launch(let claim) in world.asked.map(\.kind) where claim.count == 2 { orders += 1 }
+            world.launch(.refused(.noCapacity))
+            world.answerList([])
+            world.pass(10_000)
+        }
+        #expect((4...10).contains(orders))
+    }
+
     @Test("a node that waits for cluster-autoscaler to remove it is used again")
     func reuse() {
         let pool = Self.pool(maxNodes: 1) { $0.reusesLeavingNodes = true }

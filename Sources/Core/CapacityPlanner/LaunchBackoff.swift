@@ -15,6 +15,8 @@ public struct LaunchBackoff: Sendable {
     private struct Entry: Hashable {
         var failures: Int
         var untilSeconds: Int64
+        /// Whether a launch was sent during the back-off, so that its refusal is news.
+        var awaitsAnswer: Bool = false
     }
 
     private var entries: [OfferingKey: Entry] = [:]
@@ -29,7 +31,8 @@ public struct LaunchBackoff: Sendable {
     @discardableResult
     public mutating func launchFailed(_ key: OfferingKey, atSeconds now: Int64) -> Int64 {
         var entry = self.entries[key] ?? Entry(failures: 0, untilSeconds: now)
-        guard entry.failures == 0 || now >= entry.untilSeconds else { return entry.untilSeconds }
+        guard entry.failures == 0 || entry.awaitsAnswer || now >= entry.untilSeconds else { return entry.untilSeconds }
+        entry.awaitsAnswer = false
         entry.untilSeconds = max(entry.untilSeconds, now + self.wait(after: entry.failures))
         entry.failures += 1
         self.entries[key] = entry
@@ -52,6 +55,12 @@ public struct LaunchBackoff: Sendable {
         let entry = self.entries[key]
         self.entries[key] = Entry(
             failures: entry?.failures ?? 0, untilSeconds: max(until, entry?.untilSeconds ?? until))
+    }
+
+    /// Keeps other launches back while a smaller one is tried. If that is refused too, the back-off grows.
+    package mutating func awaitSmallerLaunch(_ key: OfferingKey, atSeconds now: Int64) {
+        self.pause(key, untilSeconds: now + self.firstWaitSeconds)
+        self.entries[key]?.awaitsAnswer = true
     }
 
     public mutating func launchSucceeded(_ key: OfferingKey) { self.entries[key] = nil }

@@ -125,9 +125,7 @@ extension NodeLaunches {
         self.buy(
             max(claim.minCount, claim.count / 2), claim.offering, of: claim.pool, for: claim.group,
             minCount: claim.minCount, work: claim.work, view)
-        // The other pods must not bring the same order again before the smaller one is answered.
-        self.backoff[claim.pool].pause(
-            claim.offering, untilSeconds: view.now.seconds + self.configuration.firstBackoffSeconds)
+        self.backoff[claim.pool].awaitSmallerLaunch(claim.offering, atSeconds: view.now.seconds)
         return true
     }
 
