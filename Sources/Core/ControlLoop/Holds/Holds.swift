@@ -14,8 +14,6 @@ struct Holds: Sendable {
     private var successors: [StandIn: [Successor]] = [:]
     /// The gangs for which places are kept, and none of whose members has stopped since.
     private var awaitedMoves: Set<PodGroupKey> = []
-    /// The single pods that are about to be moved, and whose place another pod of their job has taken.
-    private(set) var displaced: Set<PodKey> = []
     /// The members that have succeeded, until the next review.
     private var succeeded: Set<PodKey> = []
     /// The moves that were recalled since the last review.
@@ -117,7 +115,6 @@ struct Holds: Sendable {
         let moved = view.stayingPods(places.map(\.pod))
         let keys = Set(moved.map(\.key))
         // An earlier move of these pods may have failed.
-        self.displaced.subtract(keys)
         for standIn in Set(moved.map { Self.moved($0, view.gangs.gang(of: $0)) }) {
             self.successors[standIn]?.removeAll { keys.contains($0.pod.key) }
             if let gang = standIn.workload.gang { self.awaitedMoves.insert(gang) }
@@ -159,6 +156,8 @@ struct Holds: Sendable {
         guard !self.successors.isEmpty, case let standIn = Self.moved(pod, gang), var moved = self.successors[standIn]
         else { return nil }
         let stopped: Int? = moved.firstIndex { $0.runningPod(pods) == nil }
+        // A further pod of a job is no successor. If it fills the destination, the move is cancelled.
+        if stopped == nil, gang == nil, pod.replica == nil { return nil }
         var index: Int = moved.firstIndex { $0.node == node } ?? stopped ?? 0
         // A replica that has yet to move gets the place that this pod has left unused.
         if let stopped, moved[index].runningPod(pods) != nil {
@@ -166,7 +165,6 @@ struct Holds: Sendable {
         }
         let taken: Successor = moved.remove(at: index)
         self.successors[standIn] = moved.isEmpty ? nil : moved
-        if gang == nil, stopped == nil, pod.replica == nil { self.displaced.insert(taken.pod.key) }
         return taken.pod.node
     }
 
@@ -251,7 +249,6 @@ struct Holds: Sendable {
     mutating func review(_ view: ClusterView, isLeader: Bool) {
         self.dropArrived(view)
         self.succeeded = []
-        self.displaced = self.displaced.filter { view.decisions.evictions[$0] != nil }
         for (standIn, successors) in self.successors {
             let isNeeded: Bool = self.isNeeded(standIn, for: successors, view)
             // A gang that has been placed may yet fail to start. Its places are remembered until its members are bound.

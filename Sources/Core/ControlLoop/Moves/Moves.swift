@@ -87,7 +87,7 @@ struct Moves: Sendable {
             !destinations.contains(where: view.scaleDowns.isReplaced),
             destinations.allSatisfy({ view.nodes[$0]?.drainSeconds == nil })
         else { return false }
-        guard holds.displaced.isDisjoint(with: pods.map(\.key)), Self.haveRoom(pods, holds, view) else { return false }
+        guard Self.haveRoom(pods, holds, view) else { return false }
         if case .moved(let gang) = reason { return self.forGangs.isMoving(for: gang, view.now) }
         guard let node = reason.vacatedNode else { return !view.launches.market.reclaiming.isEmpty }
         if view.scaleDowns[node]?.movesPods == true || view.interrupted.notices[node] != nil { return true }
