@@ -60,6 +60,7 @@ struct PricingTests {
     func hint(selector: String, expected: String) {
         let table: String = self.plan([Self.job(selecting: selector)]).standardOutput
         #expect(table.contains(expected), "\(table)")
+        #expect(table.prefix { $0 != "\n" }.contains("no machine could be priced"), "\(table)")
     }
 
     @Test("no pool is made up beside nodes, or for a manifest that names no known machine")

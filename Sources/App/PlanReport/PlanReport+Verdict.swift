@@ -68,7 +68,10 @@ extension PlanReport {
                 staying += 1
             }
         }
-        if staying == all { return [fit] }
+        if staying == all {
+            let lacksNodes: Bool = self.warnings.contains { $0.code == "MissingNodes" } && self.snapshot.nodes.isEmpty
+            return lacksNodes ? [fit, "no machine could be priced, see below"] : [fit]
+        }
         let nodes = AmountText.count(purchases.reduce(0) { $0 + $1.nodeCount }, "new node")
         let price =
             PurchaseReport.mark(purchases)
