@@ -120,6 +120,17 @@ struct AdviseRunTests {
         #expect(text.contains("Assumed, and worth setting: gpuMemory"), "\(text)")
     }
 
+    @Test("the short report names what zero replicas would save")
+    func savingOfZeroReplicas() async throws {
+        let traffic = "time,count\n" + (10...15).map { "2026-03-02T\($0):00:00Z,\($0 == 10 ? 20 : 0)\n" }.joined()
+        let workload = """
+            {gpus: 1, gpuMemory: 16Gi, cpu: 2, memory: 8Gi, secondsPerRequest: 1, startSeconds: 60, concurrency: 1,
+             latencySeconds: 3600, customDrivers: true}
+            """
+        let response = try await self.respond(traffic, workload: workload, output: .table)
+        #expect(response.standardOutput.contains("With minReplicas 0: Kubernetes"), "\(response)")
+    }
+
     /// Values that need not be assumed, because each assumption is simulated twice more.
     private static let given = "secondsPerRequest: 0.1, cpu: 1, memory: 1Gi, startSeconds: 5, minReplicas: 1"
     private static let small = "{\(Self.given), concurrency: 8, latencySeconds: 99}"
@@ -184,7 +195,7 @@ struct AdviseRunTests {
             }
         }
         #expect(AdviceReport.sentences(points(below: 9.9)).count == 1)
-        #expect(AdviceReport.sentences(points(below: 5)).count == 2)
+        #expect(AdviceReport.sentences(points(below: 5)).map { $0.hasPrefix("Below 5.00 or above 10.10") } == [true])
     }
 
     @Test("skipped rows are named, and the exit status reports them")

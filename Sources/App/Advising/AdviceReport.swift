@@ -85,6 +85,7 @@ package struct AdviceReport {
     func recommendations(_ advice: Advice) -> [String] {
         var lines = [self.recommendation(advice)] + self.today(advice) + self.caveats(advice)
         lines += Self.sentences(advice.turningPoints)
+        if let saving = Self.savingOfZeroReplicas(advice) { lines.append(saving) }
         if !self.training.jobs.isEmpty, let cost = self.training.dollarsPerMonth, let chosen = advice.chosen,
             let serving = chosen.figures?.dollarsPerMonth
         {
@@ -112,18 +113,34 @@ package struct AdviceReport {
             : "\(chosen.name), \(cost): no option answers 99 % of the requests within \(target), and this is the fastest."
     }
 
-    /// One sentence for each turning point, a request rate at which the recommendation changes. Two points within 5 %
-    /// of each other that name the same option share a sentence.
+    /// One sentence for each turning point, a request rate at which the recommendation changes. Two points that name
+    /// the same option share a sentence.
     static func sentences(_ points: [TurningPoint]) -> [String] {
-        guard points.count == 2, points[0].option == points[1].option,
-            abs(points[0].requestsPerSecond / points[1].requestsPerSecond - 1) < 0.05
-        else { return points.map(Self.sentence) }
+        guard points.count == 2, points[0].option == points[1].option else { return points.map(Self.sentence) }
+        let rates: [Double] = points.map(\.requestsPerSecond).sorted()
+        guard rates[1] / rates[0] < 1.05 else {
+            return [Self.sentence("Below \(Self.rate(rates[0])) or above \(Self.rate(rates[1]))", points[0].option)]
+        }
         return ["The choice is close: with slightly more or less traffic, \(points[0].option) is the better one."]
     }
 
     static func sentence(_ point: TurningPoint) -> String {
-        "\(point.isAbove ? "Above" : "Below") \(NumberText.number(point.requestsPerSecond, point.requestsPerSecond < 0.1 ? 3 : 2)) requests a second on average, "
-            + "\(point.option) is the better choice."
+        Self.sentence("\(point.isAbove ? "Above" : "Below") \(Self.rate(point.requestsPerSecond))", point.option)
+    }
+
+    private static func sentence(_ rates: String, _ option: String) -> String {
+        "\(rates) requests a second on average, \(option) is the better choice."
+    }
+
+    private static func rate(_ perSecond: Double) -> String { NumberText.number(perSecond, perSecond < 0.1 ? 3 : 2) }
+
+    /// The best option if the service may scale to zero; nil unless it saves a tenth and meets the latency target.
+    private static func savingOfZeroReplicas(_ advice: Advice) -> String? {
+        let changes: [Assumption.Change] = advice.assumptions.first { $0.value == .minReplicas }?.changes ?? []
+        guard let zero = changes.first(where: { $0.value == 0 }), let option = zero.option, zero.meetsLatency,
+            let dollars = advice.chosen?.figures?.dollarsPerMonth, zero.dollarsPerMonth < dollars * 0.9
+        else { return nil }
+        return "With minReplicas 0: \(option), $\(NumberText.number(zero.dollarsPerMonth, 2)) a month."
     }
 
     // MARK: Options
