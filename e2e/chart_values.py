@@ -108,13 +108,19 @@ def intended_changes(commit: str, values: Json) -> Iterator[str]:
         yield "/priorityClassName$"
 
 
-def without_new_gang_marks(objects: Objects) -> Objects:
-    """Takes the annotations that mark gangs since the last release out of the gate's conditions.
+def without_new_marks(objects: Objects) -> Objects:
+    """Takes the newer marks of gangs, launchers and GPUs out of the gate's conditions.
 
     They gate more pods on purpose. The rest of each expression must stay as it was released.
     """
     released = "['berth.dev/pod-group', 'scheduling.k8s.io/group-name',"
-    return json.loads(json.dumps(objects).replace(f"{released} 'kueue.x-k8s.io/pod-group-name',", released))
+    models = " || name.matches('^nvidia[.]com/([abhlptv]|g[bh]|rtxa?)[0-9]')"
+    launchers = (
+        " || (has(object.metadata.labels) && ['training.kubeflow.org/job-role', 'training.kubeflow.org/replica-type',"
+        " 'jobset.sigs.k8s.io/replicatedjob-name'].exists(key, key in object.metadata.labels"
+        " && object.metadata.labels[key] == 'launcher'))")
+    text = json.dumps(objects).replace(f"{released} 'kueue.x-k8s.io/pod-group-name',", released)
+    return json.loads(text.replace(models, "").replace(launchers, ""))
 
 
 def mutations(value: Any) -> Iterator[Any]:
@@ -284,7 +290,7 @@ class Checks:
                 allowed = "|".join(intended_changes(commit, values))
                 # `--reuse-values` brings the released defaults.
                 for new in (self.render(values), self.render(chart.merge_values(values))):
-                    lost |= {path for path in losses(old, without_new_gang_marks(new)) if not re.search(allowed, path)}
+                    lost |= {path for path in losses(old, without_new_marks(new)) if not re.search(allowed, path)}
                     lost |= rights(old) ^ rights(new)
             self.check(f"{len(cases)} sets of values of {commit} keep their effect", not lost, sorted(lost))
 

@@ -22,7 +22,9 @@ spec:
   template:
     metadata:
       annotations:
-        {{- $checksum := dict "checksum/configuration" (list .Values.configuration .Values.suspendJobs | toYaml | sha256sum) }}
+        {{- /* The controller checks its right to suspend Jobs only at its start. */}}
+        {{- $suspendJobs := ternary (toString .Values.suspendJobs) "" (kindIs "bool" .Values.suspendJobs) }}
+        {{- $checksum := dict "checksum/configuration" (print (toYaml .Values.configuration) $suspendJobs | sha256sum) }}
         {{- merge $checksum (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
       labels:
         {{- include "berth.podLabels" (list . "berth") | nindent 8 }}
