@@ -19,7 +19,8 @@ extension PlanReport {
             + " USD for \(AmountText.oneDecimal(Double(longest) / 3600)) hours"
     }
 
-    /// In micro-dollars per hour. Work that seldom saves may cost as much on spot as on demand.
+    /// The upper end of the price range, in micro-dollars per hour.
+    /// Work that seldom saves may cost as much on spot as on demand.
     func highestPrice(of purchase: Purchase) -> Int64 {
         let repeats: Bool = self.workers(of: purchase).contains(where: self.savesSeldom)
         return max(purchase.pricePerHourMicroUSD, repeats ? purchase.onDemandPricePerHourMicroUSD ?? 0 : 0)

@@ -25,7 +25,7 @@ public struct LaunchBackoff: Sendable {
     public init(seed: UInt64) { self.generator = SeededGenerator(seed: seed) }
 
     /// Notes that a launch found no capacity. A refusal during a back-off changes nothing: launches that were sent
-    /// together report the same shortage.
+    /// together report the same shortage. The first refusal after `awaitSmallerLaunch` does count.
     ///
     /// - Returns: When the offering may be tried again. The wait is between half and all of the current back-off.
     @discardableResult

@@ -149,7 +149,7 @@ struct Holds: Sendable {
 
     /// Ends the wait for one moved pod of the same workload, if possible the one that was expected on this node.
     ///
-    /// - Returns: The node which that pod has left.
+    /// - Returns: The node which that pod has left; nil if the placed pod is no successor.
     mutating func notePlacement(
         of pod: PodState, in gang: PodGroupKey?, on node: NodeName, _ pods: PodTable
     ) -> NodeName? {

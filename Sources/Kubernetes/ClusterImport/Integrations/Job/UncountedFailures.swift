@@ -5,7 +5,7 @@ import SchedulingModel
 ///
 /// The Job controller first lists such a pod in `status.uncountedTerminatedPods`, then removes the pod's finalizer, and
 /// then counts it. Pods and Jobs have separate watches, so a pod without the finalizer still counts until a later version
-/// of its Job has arrived. If the watch of pods is the late one, a failure briefly counts twice.
+/// of its Job has arrived. If the pod watch lags, a failure briefly counts twice.
 struct UncountedFailures {
     private struct Failure {
         /// The UID of the pod's Job.
