@@ -98,8 +98,29 @@ struct JobFailureTests {
         arguments: [(0, "true", false), (0, "false", true), (2, "true", true)])
     func launchers(limit: Int, consent: String, endsWithNode: Bool) throws {
         let notes = "annotations: {berth.dev/checkpoint-every: 5m, berth.dev/may-be-stopped: '\(consent)'}"
-        let job = Self.job(1, spec: "backoffLimit: \(limit)", status: "failed: \(limit), succeeded: 1")
+        let job = Self.job(1, spec: "completions: 9, backoffLimit: \(limit)", status: "failed: \(limit), succeeded: 1")
         let cost = try #require(self.take(job, Self.pod("a", 2, notes)).first).stopCost
         #expect(cost.endsWithNode == endsWithNode && cost.cause.hasNoSuccessor)
+    }
+
+    @Test("a work queue replaces no pod after its first success", arguments: ["", "completions: 9"])
+    func workQueue(completions: String) throws {
+        let notes = "annotations: {berth.dev/checkpoint-every: 5m, berth.dev/may-be-stopped: 'true'}"
+        let before = try #require(self.take(Self.job(1, spec: completions), Self.pod("a", 2, notes)).first).stopCost
+        let after = self.take(Self.job(3, spec: completions, status: "succeeded: 1")).first?.stopCost ?? before
+        #expect(before.kind == .resumes)
+        #expect(after.cause.hasNoSuccessor == completions.isEmpty && after.endsWithNode == completions.isEmpty)
+    }
+
+    @Test("the last try of a Volcano Job stays off spot, although it has both annotations")
+    func lastTry() throws {
+        let job = """
+            {apiVersion: batch.volcano.sh/v1alpha1, kind: Job, metadata: {namespace: ml, name: w, uid: w},
+              spec: {maxRetry: 3, policies: [{event: PodEvicted, action: RestartJob}], tasks: []}, status: {retryCount: 2}}
+            """
+        let pod = Self.pod("a", 2, "annotations: {berth.dev/checkpoint-every: 5m, berth.dev/may-be-stopped: 'true'}")
+            .replacing("batch/v1", with: "batch.volcano.sh/v1alpha1")
+        let cost = try #require(self.take(job, pod).first).stopCost
+        #expect(cost.cause.hasNoSuccessor && cost.endsWithNode)
     }
 }

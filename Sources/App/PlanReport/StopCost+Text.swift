@@ -42,6 +42,7 @@ extension StopCost {
         case .noController: "\(pod) has no controller"
         case .noRetries where self.cause == self.ownCause: "its Job has no retry left, and would fail"
         case .noRetries: "its Job has fewer retries left than pods, and would fail"
+        case .endingWorkQueue: "its Job has no completions, and so creates no pod after its first success"
         case .ownerFails(let kind, _): "its \(kind) fails if it loses \(pod)"
         }
     }
@@ -60,6 +61,7 @@ extension StopCost {
         case .noController: "run it as a Job with retries"
         case .noRetries:
             "remove backoffLimit and use \(Self.retryLines) in an Indexed Job, or raise it in another Job, or raise a JobSet's failurePolicy.maxRestarts"
+        case .endingWorkQueue: "set completions in the Job"
         case .ownerFails(_, let remedy): "set \(remedy)"
         }
     }

@@ -34,6 +34,8 @@ package struct StopCost: Hashable, Sendable {
         case noController
         /// The pod's Job has too few retries left.
         case noRetries
+        /// A Job without `completions` creates no pod after its first success.
+        case endingWorkQueue
         /// - Parameter remedy: The setting with which the owner would replace the pod.
         indirect case ownerFails(kind: String, remedy: String)
 
@@ -42,14 +44,15 @@ package struct StopCost: Hashable, Sendable {
             case .replica: .serves
             case .unstated, .checkpoints, .safeToEvict, .lostWorkHours: .resumes
             case .noCheckpoints, .mayTrain: .repeats
-            case .session, .ungatedLauncher, .unknownOwner, .noController, .noRetries, .ownerFails: .ends
+            case .session, .ungatedLauncher, .unknownOwner, .noController, .noRetries, .endingWorkQueue, .ownerFails:
+                .ends
             }
         }
 
         /// Whether the work is known to get no new pod. No annotation changes that.
         package var hasNoSuccessor: Bool {
             switch self {
-            case .noController, .noRetries, .ownerFails: true
+            case .noController, .noRetries, .endingWorkQueue, .ownerFails: true
             case .unstated, .replica, .checkpoints, .safeToEvict, .lostWorkHours, .noCheckpoints, .mayTrain, .session,
                 .ungatedLauncher, .unknownOwner:
                 false

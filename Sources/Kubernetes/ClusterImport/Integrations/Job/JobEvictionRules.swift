@@ -50,6 +50,8 @@ struct JobEvictionRules: Equatable {
     let containerRestartLimit: Int?
     /// Whether a failure has counted against the Job, or its JobSet has restarted.
     let hasUsedRetries: Bool
+    /// See `StopCost.Cause.endingWorkQueue`.
+    let isEndingWorkQueue: Bool
     /// Whether no other controller sets the Job's `suspend`. A CronJob leaves its Jobs alone.
     let isOnItsOwn: Bool
 
@@ -66,6 +68,7 @@ struct JobEvictionRules: Equatable {
         )
         self.parallelism = podCount
         self.hasUsedRetries = failedCount > 0 || set?.restartCount ?? 0 > 0
+        self.isEndingWorkQueue = job.spec.completions == nil && job.status.succeededCount > 0
         self.evictions = Allowance(
             JobFailurePolicy.Ending.ofEviction, job, of: set, failedCount: failedCount, podCount: podCount)
         self.peerExits = Allowance([.ofPeer], job, of: set, failedCount: failedCount, podCount: podCount)

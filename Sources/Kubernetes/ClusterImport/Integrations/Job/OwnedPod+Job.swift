@@ -19,7 +19,10 @@ extension OwnedPod {
             ofJob: PodGroupKey(namespace: self.pod.metadata.planNamespace, name: self.owner.name))
     }
 
-    var hasUsedRetries: Bool { self.jobRetries != nil && self.jobRules?.hasUsedRetries == true }
+    /// Whether a launcher may start the work again. A Job that has used its retries did not leave them to one.
+    var mayBeRelaunched: Bool {
+        self.jobRetries != nil && self.jobRules?.hasUsedRetries != true && self.jobRules?.isEndingWorkQueue != true
+    }
 
     /// Whether a node with eight devices can hold more of the Job's pods than the Job has retries left.
     func jobMayFailWithNode(_ state: PodState) -> Bool {
@@ -39,6 +42,7 @@ extension OwnedPod {
 
     var ofJob: StopCost.Cause {
         guard let retries = self.jobRetries else { return self.unknown }
+        if self.jobRules?.isEndingWorkQueue == true { return .endingWorkQueue }
         if retries.evictionsLeft == 0, self.jobRules?.failsByRule == true {
             return .ownerFails(kind: "Job", remedy: "Ignore on DisruptionTarget as the first rule of podFailurePolicy")
         }
