@@ -119,7 +119,7 @@ struct ScriptedCluster: LoopWorld {
             self.settle()
             let key = PodKey(namespace: "ml", name: try line.name())
             guard let owner = self.pods[key]?.owner else { throw line.error("unknown pod") }
-            if self.owners[owner] == nil { self.put(owner: owner.name, wanting: nil) }
+            if !line.flag("unwatched"), self.owners[owner] == nil { self.put(owner: owner.name, wanting: nil) }
             self.loop.receive(
                 OwnerUpdate(podEnds: [key: line.verb == "crash" ? .lost : .succeeded]), atMillis: self.now)
             self.remove(key)
@@ -325,6 +325,7 @@ struct ScriptedCluster: LoopWorld {
 
     mutating func perform(_ action: Action) {
         guard var pod = self.pods[action.target.key] else { return self.events.append(.finished(action.id, .notFound)) }
+        if case .evict = action.kind, self.guarded.contains(pod.state.key) { return self.perform(dryRun: action) }
         self.events.append(.finished(action.id, .succeeded))
         switch action.kind {
         case .release(_, let assignment) where self.isKeptOff(pod, assignment.node):

@@ -4,7 +4,8 @@ import SchedulingModel
 /// have no pod at all until its owner starts it again.
 struct CrashedGangs: Sendable {
     private struct Crash {
-        let owner: String
+        /// The UID of the gang's owner; nil if that is unknown.
+        let owner: String?
         var atSeconds: Int64 = .min
         /// The runs in a row that have ended within `shortRunSeconds`.
         var shortRunCount: Int = 0
@@ -28,25 +29,29 @@ struct CrashedGangs: Sendable {
         return crash.shortRunCount > Self.shortRunLimit && member.runningSinceSeconds <= crash.atSeconds
     }
 
-    /// - Returns: Whether the gang keeps its nodes, spares and age.
-    mutating func noteLoss(of member: PodState, from gang: PodGroupKey, owner: String, _ view: ClusterView) -> Bool {
-        let now: Int64 = view.wallSeconds
-        if self.crashes[gang]?.owner != owner {
-            self.crashes = self.crashes.filter { now - $1.atSeconds < Self.memorySeconds }
-        }
-        var crash: Crash = self.crashes[gang].flatMap { $0.owner == owner ? $0 : nil } ?? Crash(owner: owner)
+    /// Counts the run that the loss of this member ends.
+    mutating func countRun(of member: PodState, in gang: PodGroupKey, owner: String?, _ now: Int64) {
+        let known: Crash? = self.crashes[gang].flatMap { $0.owner == owner ? $0 : nil }
+        if known == nil { self.crashes = self.crashes.filter { now - $1.atSeconds < Self.memorySeconds } }
+        var crash: Crash = known ?? Crash(owner: owner)
         if member.secondsRun(atSeconds: now) ?? 0 >= Self.shortRunSeconds {
             (crash.shortRunCount, crash.atSeconds) = (0, now)
         } else if member.runningSinceSeconds >= crash.atSeconds {
             (crash.shortRunCount, crash.atSeconds) = (crash.shortRunCount + 1, now)
         }
         self.crashes[gang] = crash
+    }
+
+    /// Call it after `countRun`.
+    ///
+    /// - Returns: Whether the gang keeps its nodes, spares and age.
+    mutating func awaitRestart(of gang: PodGroupKey, _ view: ClusterView) -> Bool {
         // A failed Job is no part of its gang until the owner has created it again, so the rest seems complete.
         let count: Int =
             self.awaitedCounts[gang]
             ?? (view.groups[gang]?.hasSeparateJobs == true ? max(1, view.holders(of: gang).count) : 1)
-        self.awaitedCounts[gang] =
-            crash.shortRunCount <= Self.shortRunLimit ? count : nil
+        let shortRunCount: Int = self.crashes[gang]?.shortRunCount ?? 0
+        self.awaitedCounts[gang] = shortRunCount <= Self.shortRunLimit ? count : nil
         return self.awaitedCounts[gang] != nil
     }
 }

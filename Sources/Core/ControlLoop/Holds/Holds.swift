@@ -54,14 +54,16 @@ struct Holds: Sendable {
     /// - Parameter mayBeOurs: Whether another replica of Berth may have evicted the pod.
     mutating func noteCrash(of pod: ObservedPod, mayBeOurs: Bool, _ view: ClusterView) {
         guard let gang = view.gangs.gang(of: pod.state), pod.state.node != nil, pod.wasPlacedByUs,
-            pod.state.usesDevices,
-            let owner = view.cluster.owners.uid(ofOwnerOf: pod), !view.cluster.owners.hasEnded(owner)
+            pod.state.usesDevices, case let owner = view.cluster.owners.uid(ofOwnerOf: pod),
+            !view.cluster.owners.hasEnded(owner)
         else { return }
         switch view.decisions.evictions[pod.state.key] {
         case nil where !mayBeOurs, .interrupted?: break
         default: return self.crashed.awaitedCounts[gang] = nil
         }
-        guard self.crashed.noteLoss(of: pod.state, from: gang, owner: owner, view) else { return }
+        self.crashed.countRun(of: pod.state, in: gang, owner: owner, view.wallSeconds)
+        // An unknown owner may have ended, so its gang keeps places only beside members that still run.
+        guard owner != nil, self.crashed.awaitRestart(of: gang, view) else { return }
         self.noteLoss(of: pod, from: gang, view.cluster.owners, view.now)
         self.noteRestart(of: gang, evicting: pod.state, view.configuration.wallTime(at: view.now))
         self.restarts[gang]?.owner = owner
