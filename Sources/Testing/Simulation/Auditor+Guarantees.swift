@@ -139,7 +139,7 @@ extension SimulatedReplica {
 }
 
 extension ChaosWorld {
-    fileprivate var teamShares: TeamShares {
+    var teamShares: TeamShares {
         var policy: QueuePolicy = QueuePolicy()
         policy.ownerLabel = SimulatedWorkload.teamLabel
         self.addGuarantees(to: &policy)

@@ -100,13 +100,14 @@ extension Auditor {
         for entry in published.plan.queue where entry.position == 1 && entry.waitingSinceSeconds ?? .max <= overdue {
             if case .unknown = entry.start { continue }
             let hasStarted = published.plan.groups.contains { $0.group == entry.group && $0.placedCount > 0 }
-            // Between teams, priority does not put a reservation ahead of a gang that has lost members.
-            let yields: Bool =
-                world.hasTeams
-                && published.plan.queue.contains { other in
-                    other.owner != entry.owner && other.priority < entry.priority
-                        && decided.plan.reservations.contains { $0.cause == .lostMember && $0.group == other.group }
-                }
+            // Between teams, priority does not put a reservation ahead of a guaranteed gang that has lost members.
+            let yields: Bool = published.plan.queue.contains { other in
+                guard world.hasTeams, other.owner != entry.owner, other.priority < entry.priority,
+                    decided.plan.reservations.contains(where: { $0.cause == .lostMember && $0.group == other.group })
+                else { return false }
+                let shares: TeamShares = world.teamShares
+                return !shares.holders.contains { $0.group == other.group && shares.borrows($0) }
+            }
             guard !hasStarted, !yields, held.isDisjoint(with: entry.pods),
                 entry.pods.allSatisfy({
                     leader.pod($0).map { $0.state.node == nil && $0.mayReserve && !$0.isPinnedByUs } ?? false

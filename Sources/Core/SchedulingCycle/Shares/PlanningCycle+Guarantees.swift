@@ -45,12 +45,17 @@ extension PlanningCycle {
         // A gang of which only a head or launcher runs holds no GPUs, so it counts as new.
         let holders: Set<DemandUnit.Subject> = Set(
             units.filter { self.membersBelowMinimum(of: $0).contains(where: \.usesDevices) }.map(\.subject))
-        // A gang that has lost members goes first in any case.
+        // A gang that has lost members goes first in its priority.
         let isResuming = { [rules = self.rules] (unit: DemandUnit) in
             holders.contains(unit.subject) && rules.cause(for: unit.ticket) == .lostMember
         }
         let own = units.filter { $0.ticket.thousandths > 0 && !self.isForeign($0) }
-        let resuming = own.filter(isResuming)
+        var resuming: [DemandUnit] = own.filter(isResuming)
+        if !borrowers.isEmpty, !resuming.isEmpty {
+            // One that borrows waits behind the higher priorities that borrow.
+            let shares: [OwnerShares] = self.sharesOfEachModel()
+            resuming.removeAll { self.scopes(guaranteeing: $0, shares).isEmpty }
+        }
         let incomplete = self.placeOverdue(resuming).refused
         self.guarantees.served.formUnion(Set(resuming.map(\.subject)).subtracting(incomplete.map(\.subject)))
         let reserved = self.reservedNodes(of: own + borrowers)
@@ -178,7 +183,10 @@ extension PlanningCycle {
         let shares: [OwnerShares] = self.sharesOfEachModel()
         return holds.filter { hold in
             let size: Int = hold.pods.reduce(0) { $0 + self.snapshot.pods[$1].cardThousandths }
-            return !shares.contains { $0.guarantees(size, to: hold.unit.ticket.owner) }
+            return !shares.contains { own in
+                hold.nodes.allSatisfy { own.model == nil || self.guarantees.modelByNode[$0] ?? own.model == own.model }
+                    && own.guarantees(size, to: hold.unit.ticket.owner)
+            }
         }
     }
 
