@@ -1,3 +1,4 @@
+import SchedulingCycle
 import SchedulingModel
 
 /// Says which waiting pods may start on drained nodes, during one minute.
@@ -11,6 +12,7 @@ struct DrainRule: Hashable, Sendable {
     private var times: [Int64] = []
     /// The end of the minute; 0 without `times`.
     private var nowSeconds: Int64 = 0
+    private var minRunSeconds: Int64 = 0
 
     init() {}
 
@@ -21,6 +23,7 @@ struct DrainRule: Hashable, Sendable {
         let now: Int64 = (view.configuration.wallTime(at: view.now).seconds / 60 + 1) * 60
         (self.isActive, self.times) = (true, Set(all.filter { $0 > now }).sorted())
         if !self.times.isEmpty { self.nowSeconds = now }
+        self.minRunSeconds = view.configuration.planner.queue.minRunSeconds
     }
 
     /// Lets a waiting pod use the drained nodes on which it ends in time, or from which Berth can move it. The pods of
@@ -34,7 +37,7 @@ struct DrainRule: Hashable, Sendable {
         }
         var needed: Int64 = pod.runTime.expectedEnd(atSeconds: self.nowSeconds) ?? .max
         if pod.stopCost.kind <= .resumes, EvictionCause.move.protection(of: pod, isYoung: false) == nil {
-            needed = min(needed, self.nowSeconds + NodeDeparture.leadSeconds)
+            needed = min(needed, (self.nowSeconds + NodeDeparture.leadSeconds).addingSaturated(self.minRunSeconds))
         }
         if let time = self.times.first(where: { $0 >= needed }) { pod.constraints.earliestDrainSeconds = time }
         return pod

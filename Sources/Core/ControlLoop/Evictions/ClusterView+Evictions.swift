@@ -76,12 +76,13 @@ extension ClusterView {
     }
 
     /// Whether the pod runs, and its successor could take another node. A refusal counts for longer than usual, because
-    /// each try may buy nodes. A drained replica cannot wait that long.
+    /// each try may buy nodes. A drained replica waits that long only after four refusals.
     func canMove(_ key: PodKey) -> Bool {
         guard let pod = self.pods[key], let node = pod.state.node, !pod.state.isTerminating else { return false }
         let isDrained: Bool = pod.replica != nil && self.nodes[node]?.drainSeconds != nil
-        let restMillis: Int64 = isDrained ? 0 : self.configuration.restMillis
-        let refusal = self.decisions.refusals[key].flatMap { $0.evictionCount > 0 ? $0.untilMillis : nil }
+        let count: Int = self.decisions.refusals[key]?.evictionCount ?? 0
+        let restMillis: Int64 = isDrained && count < 4 ? 0 : self.configuration.restMillis
+        let refusal: Instant? = count > 0 ? self.decisions.refusals[key]?.untilMillis : nil
         return !pod.isPinnedByOwner && refusal.map { self.now >= $0 + restMillis } ?? true
     }
 
