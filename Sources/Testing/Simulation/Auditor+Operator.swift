@@ -43,13 +43,16 @@ extension Auditor {
 
     /// A pod starts on a drained node only before the drain's time, and only if it ends by then, resumes or serves.
     mutating func checkDrain(placing assignment: Assignment, _ world: ChaosWorld) {
+        let decidedMillis: Int64 = world.now - Self.placementMillis
         guard let seconds = world.store.nodes[assignment.node]?.drainSeconds,
-            world.now > world.onCall.lastDrainMillis[assignment.node, default: 0] + Self.placementMillis,
-            world.replicas.allSatisfy({ $0.failingWatch == nil && $0.slowWatch == nil }),
+            decidedMillis > world.onCall.lastDrainMillis[assignment.node, default: 0],
+            world.replicas.allSatisfy({
+                $0.failingWatch == nil && $0.slowWatch?.mayLag(atMillis: decidedMillis) != true
+            }),
             let pod = world.store.pods[assignment.pod]?.state,
             !pod.isDaemonOrStaticPod
         else { return }
-        let decided: Int64 = (world.now - Self.placementMillis) / 1000
+        let decided: Int64 = decidedMillis / 1000
         let endsInTime: Bool = pod.runTime.expectedEnd(atSeconds: decided) ?? .max <= seconds
         guard seconds <= decided || !endsInTime && pod.stopCost.kind > .resumes else { return }
         self.report("\(pod.key) is placed on the drained node \(assignment.node) at \(world.now)")

@@ -8,6 +8,8 @@ extension ChaosWorld {
         let lagMillis: Int64
         /// Later changes arrive in time, but not before the earlier ones.
         let untilMillis: Int64
+
+        func mayLag(atMillis time: Int64) -> Bool { time < self.untilMillis + self.lagMillis }
     }
 
     mutating func slowDownWatch() {
