@@ -85,11 +85,19 @@ struct PricingTests {
         #expect(table.prefix { !$0.isNewline }.hasSuffix(end), "\(table)")
     }
 
-    @Test("a long job without checkpoints gets a range for the month too, and no saving from a calm market")
-    func monthlyRange() {
-        let table = self.plan([Self.job(selecting: Self.type, annotations: "berth.dev/run-time: 40h")]).standardOutput
+    @Test(
+        "a job without checkpoints that may be long gets a range for the month too, and no saving from a calm market",
+        arguments: ["berth.dev/run-time: 40h", ""])
+    func monthlyRange(annotations: String) {
+        let table = self.plan([Self.job(selecting: Self.type, annotations: annotations)]).standardOutput
         #expect(table.contains("~$5824.07 to $15985.16 per month"), "\(table)")
         #expect(table.contains("next step: ") && !table.contains("would save about"), "\(table)")
+    }
+
+    @Test("a short job gets no warning about long runs")
+    func shortRun() {
+        let table = self.plan([Self.job(selecting: Self.type, annotations: "berth.dev/run-time: 30m")]).standardOutput
+        #expect(table.contains("spot") && !table.contains("a long run saves little"), "\(table)")
     }
 
     @Test("a limit's message prices only the nodes that a gang lacks")

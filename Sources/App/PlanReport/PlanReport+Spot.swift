@@ -52,7 +52,7 @@ extension PlanReport {
     ///
     /// - Parameters:
     ///   - saving: See `SpotRule.savingWithCheckpoints`.
-    ///   - savesSeldom: See `UnsavedWork.isLong`.
+    ///   - savesSeldom: See `UnsavedWork.mayBeLong`.
     package mutating func reviewSpot(
         saving: ([PodState], _ isOnSpot: Bool) -> Int64, savesSeldom: @escaping @Sendable (PodState) -> Bool
     ) {
@@ -90,7 +90,8 @@ extension PlanReport {
     private var workRepeatingOnNewSpot: [Unprepared] {
         guard self.newNodes.values.contains(where: { $0.capacityType == .spot }) else { return [] }
         return self.unpreparedWork.filter {
-            $0.pods[0].stopCost.kind == .repeats && $0.pods.contains { self.newNodes[$0.key]?.capacityType == .spot }
+            $0.pods[0].stopCost.kind == .repeats && $0.pods.contains(where: self.savesSeldom)
+                && $0.pods.contains { self.newNodes[$0.key]?.capacityType == .spot }
         }
     }
 

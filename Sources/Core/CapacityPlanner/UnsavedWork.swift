@@ -23,6 +23,12 @@ package struct UnsavedWork: Sendable {
     /// as on demand (docs/benchmarks.md), so its price is shown as a range.
     package var isLong: Bool { self.seconds > Self.shortSeconds }
 
+    /// Like `isLong`, but work that neither saves nor states its run time counts as long.
+    package static func mayBeLong(_ pod: PodState) -> Bool {
+        let neverSaves: Bool = pod.stopCost.kind >= .repeats && !pod.stopCost.isRelaunched
+        return (neverSaves || Self(of: pod).isLong) && Self(seconds: pod.runTime.statedSeconds ?? .max).isLong
+    }
+
     /// The factor by which repeats lengthen the work, without the time for restarts.
     ///
     /// Work that expects *x* interruptions between two saves takes (eˣ − 1) / *x* times as long (Daly, 2006). The first

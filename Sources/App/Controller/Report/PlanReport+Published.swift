@@ -56,8 +56,7 @@ extension PlanReport {
         self.unbound = published.unbound
         self.reviewSpot(
             saving: SpotRule(pools: settings.pools, interruptions: settings.interruptions).savingWithCheckpoints,
-            savesSeldom: { UnsavedWork(of: $0).isLong && UnsavedWork(seconds: $0.runTime.statedSeconds ?? .max).isLong }
-        )
+            savesSeldom: { UnsavedWork.mayBeLong($0) })
         var saving = MoveSaving(in: published.snapshot, pools: settings.pools, anchors: published.anchors)
         self.reviewServices(hasPools: !settings.pools.isEmpty) { saving.perHour(leaving: $0)?.saving ?? 0 }
         if !settings.pools.isEmpty { self.reviewKeptMachines { saving.perHour(leaving: $0) } }
