@@ -64,7 +64,7 @@ struct QueueRunTests {
         #expect(queue.contains("b/short") == (scheduler != "berth"), "\(queue)")
     }
 
-    @Test("the GPUs of a drained node are not free")
+    @Test("the GPUs of a drained node are not free, and a waiting pod's reason says so")
     func drainedNode() {
         let node = """
             apiVersion: v1
@@ -74,6 +74,8 @@ struct QueueRunTests {
             """
         let queue = self.respond([node]) { $0.listQueue(in: nil) }.standardOutput
         #expect(queue.contains("0 of 16 free, 4 reserved, 8 on unavailable nodes"), "\(queue)")
+        let text = self.respond([node]) { $0.explain = "a/large" }.standardOutput
+        #expect(text.contains("; node n2 is drained"), "\(text)")
     }
 
     @Test("a namespace's list as JSON still counts the others")

@@ -110,4 +110,19 @@ extension ReasonText {
             ? "drained"
             : "drained for \(WaitText.time(seconds)), and the pod would neither end nor be moved in time"
     }
+
+    /// A suffix for the reason of a pod that lacks devices. It names a drained node that refuses the pod, which may look free.
+    func drainedNode(_ pending: PendingPod) -> String {
+        guard !self.drainedNodes.isEmpty, Self.shortages.contains(pending.reason),
+            let pod = self.snapshot.podIndex(of: pending.pod).map({ self.snapshot.pods[$0] })
+        else { return "" }
+        for node in self.drainedNodes {
+            guard let seconds = pod.constraints.untoleratedTaint(of: node)?.drainSeconds else { continue }
+            var undrained: NodeState = node
+            undrained.taints.removeAll { $0.drainSeconds != nil || $0.key == Taint.drainedKey }
+            guard pod.couldUseDevices(of: undrained) else { continue }
+            return "; node \(node.name) is " + Self.drain(atSeconds: seconds)
+        }
+        return ""
+    }
 }

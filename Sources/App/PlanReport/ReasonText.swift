@@ -19,6 +19,7 @@ struct ReasonText: Sendable {
     let nodesOnProbation: [NodeState]
     /// Nodes whose kubelet has recently refused pods.
     let refusingNodes: [NodeState]
+    let drainedNodes: [NodeState]
     let markedPods: [PodState]
     let spares: [Reservation]
     /// By name.
@@ -75,6 +76,7 @@ struct ReasonText: Sendable {
         self.unhealthyNodes = snapshot.nodes.filter { $0.health.state != .healthy && $0.hasAccelerators }
         self.nodesOnProbation = snapshot.nodes.filter { $0.isOnProbation && !$0.isClosed }
         self.refusingNodes = snapshot.nodes.filter { !$0.healthFacts.pauses.isEmpty }
+        self.drainedNodes = snapshot.nodes.filter { $0.drainSeconds != nil }
         let terms = snapshot.pods.lazy.filter(\.keepsOthersAway).flatMap(\.constraints.requiredPodAntiAffinity)
         let topologyKeys = Set(terms.map(\.topologyKey))
         for node in snapshot.nodes {
@@ -148,7 +150,7 @@ struct ReasonText: Sendable {
         }
         return Self.rolloutCause(pending) + cause + details + self.probation(pending) + self.spare(pending)
             + self.stuckPod(inTheWayOf: pending) + (partial == nil ? self.gangShortage(pending) : "")
-            + self.protection(pending) + self.zoneForEFA(pending)
+            + self.protection(pending) + self.zoneForEFA(pending) + self.drainedNode(pending)
     }
 
     /// A prefix for a pod that lacks capacity only because the old pods of its own workload hold it.
