@@ -44,6 +44,12 @@ struct CountedCostsTests {
         #expect(report.usage.namespaces.map(\.dollars) == [nil] && report.warnings.contains("cover 2 of 24 hours"))
     }
 
+    @Test("a spreadsheet gets no exact dollars for a part of the period", arguments: [(2.0, ",80.00"), (48, ",")])
+    func partialCSV(countedHours: Double, dollars: String) async throws {
+        let csv: String = try await Self.report(countedHours: countedHours).csv
+        #expect(csv.hasSuffix(",ml,24.00,24.00,\(dollars),2\n"), "\(csv)")
+    }
+
     @Test(
         "a name stays text in a spreadsheet",
         arguments: [("ml", "ml"), ("=A1", "'=A1"), ("007", "'007"), ("1e5", "'1e5"), ("dec-1", "'dec-1"), ("3d", "3d")])

@@ -9,8 +9,13 @@ extension UsageReport {
         let period: [String] = [self.period.startSeconds, self.period.endSeconds].map {
             UTCCalendar.text(secondsSince1970: $0)
         }
+        // Counters that cover too few hours give a lower bound, and those that cover too many give none.
+        let isExact: Bool = self.coverageWarning == nil
+        let isBound: Bool = isExact || self.counted?.hours ?? 0 < Double(self.period.hours)
         var rows: [[String]] = self.teams.map { name, cost in
-            let amounts: [Double?] = [cost.gpuHours, cost.spotGPUHours, cost.dollars, cost.dollarsAtLeast]
+            let amounts: [Double?] = [
+                cost.gpuHours, cost.spotGPUHours, isExact ? cost.dollars : nil, isBound ? cost.dollarsAtLeast : nil,
+            ]
             return [name.isEmpty ? "(not allocated)" : CSVText.name(name)] + amounts.map(number)
                 + [String(cost.evictions.values.reduce(0, +))]
         }
