@@ -1,5 +1,6 @@
 import ClusterImport
 import FakeKubernetesAPI
+import Foundation
 import KubernetesAPI
 import KubernetesClient
 import Testing
@@ -13,7 +14,7 @@ struct LiveSettingsTests {
     private var client: KubernetesClient { KubernetesClient(transport: self.server) }
 
     private func create(_ plural: String, _ text: String, in namespace: String? = nil) async throws {
-        let version = plural == "deployments" ? "apps/v1" : "v1"
+        let version = ["deployments": "apps/v1", "leases": "coordination.k8s.io/v1"][plural] ?? "v1"
         try await self.client.create(
             try #require(JSONTree(parsing: text)),
             in: ResourcePath(apiVersion: version, plural: plural, namespace: namespace))
@@ -60,5 +61,23 @@ struct LiveSettingsTests {
         for namespace in ["a", "b"] { try await self.install("preemption: never", in: namespace) }
         let settings = try await LiveSettings(nil, self.client)
         #expect(settings.isDefault && settings.warnings.first == "warning: Berth is installed in a and b")
+    }
+
+    @Test("in a pause, the preview of a setting shows what Berth would buy after it")
+    func previewInPause() async throws {
+        try await self.install("{}")
+        let lease = #"{"metadata":{"name":"berth-controller","annotations":{"berth.dev/paused":"true"}}}"#
+        try await self.create("leases", lease, in: "berth-system")
+        try await self.create("namespaces", #"{"metadata":{"name":"ml"}}"#)
+        try await self.create("pods", Manifest.pod("p", gpus: "8"), in: "ml")
+        let file = FileManager.default.temporaryDirectory.appending(path: "berth-\(UUID()).yaml")
+        try "pools: [{name: g, instanceTypes: [p4d.24xlarge], zones: [us-east-1a]}]"
+            .write(to: file, atomically: false, encoding: .utf8)
+        defer { try? FileManager.default.removeItem(at: file) }
+        let plan = LivePlan(run: PlanRun(request: PlanRun.Request()))
+        let preview = try await plan.respond(from: self.client, configurationFile: file.path)
+        #expect(preview.standardOutput.contains("To buy"), "\(preview.standardOutput)")
+        #expect(preview.standardError.contains("after berth resume"))
+        #expect(try await plan.respond(from: self.client).standardOutput.contains("Berth is paused"))
     }
 }

@@ -68,7 +68,8 @@ package struct LivePlan {
         let (prices, failure) = await KarpenterPrices.read(for: settings)
         run.livePrices = prices
         run.stops = stops
-        run.isPaused = source.isPaused
+        // The preview of a setting would otherwise hide its evictions and purchases.
+        run.isPaused = source.isPaused && file == nil
         run.autoscaler = try? await OtherAutoscaler.find(with: client)
         if settings.buysNodes, !run.request.listsQueue {
             run.liveFailures = await ReportedFailures.sentences(from: client)
@@ -78,7 +79,8 @@ package struct LivePlan {
             to: read.objects, findings + read.findings, settings,
             doubts: [InputDoubt.unusedSettings(findings)].compactMap(\.self), listed: read.listed)
         response.standardError =
-            SafeText.lines(source.notes + warnings + ofPrices) + response.standardError
+            SafeText.lines(source.notes + (run.isPaused ? [] : source.pauseNotes) + warnings + ofPrices)
+            + response.standardError
         if self.run.request.explain != nil, !response.standardOutput.isEmpty, source.isDryRun {
             response.standardOutput = DryRunNote.text + response.standardOutput
         }
@@ -96,7 +98,8 @@ package struct LivePlan {
             let file = try configurationFile.map { try InputFile(readingFrom: $0) }
             let source = try await LiveSettings(file, client)
             guard let settings = source.configuration else { return PlanRun.refused(source.findings) }
-            Terminal.writeError(SafeText.lines(source.notes + source.warnings) + PlanRun.text(of: source.findings))
+            let lines: [String] = source.notes + source.pauseNotes + source.warnings
+            Terminal.writeError(SafeText.lines(lines) + PlanRun.text(of: source.findings))
             let watch = PlanWatch(run: self.run, clearsScreen: clearsScreen)
             try await watch.follow(client, settings: settings, print: print)
             return CommandResponse(status: .success)

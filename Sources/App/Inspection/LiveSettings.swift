@@ -20,6 +20,11 @@ struct LiveSettings {
     /// Lines about the installation, which do not fail `--strict`.
     private(set) var notes: [String] = []
 
+    /// For a plan that ignores the pause.
+    var pauseNotes: [String] {
+        self.isPaused ? ["note: Berth is paused; this answer shows what it would do after berth resume"] : []
+    }
+
     /// - Throws: Only if the API server does not answer. A refusal becomes a warning.
     init(_ own: InputFile?, _ client: KubernetesClient) async throws(KubernetesError) {
         var (file, obstacle): (InputFile?, String?) = (own, nil)
