@@ -83,6 +83,19 @@ struct AwaitedPodTests {
         #expect(try cluster.placer().cluster.reservations.map(\.cause) == [.lostMember, .longWait])
     }
 
+    @Test("a stand-in counts on no shared claim that a terminating pod holds", arguments: [1, 2])
+    func sharedClaim(devicesLeft: Int) throws {
+        var cluster = QueuedCluster(nodes: 1)
+        cluster.nodes[0].claimableDevices = .gpus(devicesLeft)
+        var old = PodState.claiming("old", 2, on: "n0", holding: Array(0..<devicesLeft))
+        old.constraints.deviceClaims[0].sharedName = "shared"
+        let lost = StandIn(for: old, in: nil, because: .lostMember)
+        let standIn = old.standingIn(lost, number: 0, on: NodeName("n0"), cluster.policy)
+        old.isTerminating = true
+        cluster.pods += [old, standIn]
+        #expect(try cluster.plan().reservations.count == devicesLeft - 1)
+    }
+
     @Test("an elastic gang with a reserved node gives its extra member up for another gang")
     func elastic() throws {
         var cluster = QueuedCluster(nodes: 3)

@@ -135,7 +135,14 @@ extension PlanningCycle {
             for case (let pod, let node?) in zip(unit.pods, nodes) {
                 let start = state.checkpoint
                 var (others, awaited) = (awaitable[node] ?? [], [Int]())
-                while state.fit(pod, on: node) == nil, let next = others.popLast() {
+                // A shared claim is allocated again once its pods have gone, and the node may have lost devices since.
+                let sharesClaim: Bool = state.snapshot.pods[pod].constraints.deviceClaims.contains {
+                    $0.sharedName != nil
+                }
+                while let next = others.last,
+                    sharesClaim && state.snapshot.pods[next].isLeaving || state.fit(pod, on: node) == nil
+                {
+                    others.removeLast()
                     state.release(next)
                     awaited.append(next)
                 }
