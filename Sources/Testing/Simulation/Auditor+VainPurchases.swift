@@ -14,8 +14,11 @@ extension Auditor {
         let settled = world.now - 2 * replica.loop.configuration.joinMillis
         for purchase in purchases {
             // The wait also restarts if the replica learns late that a launch is complete.
-            let isAwaited = replica.view.claims.values.contains {
-                $0.offering == purchase.offering && $0.phase == .launched && $0.sinceMillis > settled
+            let isAwaited = replica.view.claims.values.contains { claim in
+                guard claim.offering == purchase.offering else { return false }
+                if claim.phase == .launched { return claim.sinceMillis > settled }
+                // It has not learnt that yet, although the launch has machines.
+                return claim.phase == .launching && world.cloud.instances.values.contains { $0.token == claim.token }
             }
             guard
                 let finding = Self.vainPurchase(
