@@ -22,7 +22,7 @@ from helm_release import NAMESPACE, PATIENCE, SERVICE_RANGE, Json, Release
 from real_plane import PROGRAMS, RealPlane, missing_programs, wait_for
 from simulated_kubelets import MERGE, Kubelets, node
 
-RELEASED_COMMITS = ("43bcad1", "a945453a", "5ba47329", "52bcc539")
+RELEASED_COMMITS = ("43bcad1", "a945453a", "5ba47329", "52bcc539", "f32e6b73", "8d916cd7")
 # The last of them whose pages were open by default.
 OPEN_RELEASE = "a945453a"
 GATE = "berth.dev/placement"

@@ -26,7 +26,7 @@ Json = dict[str, Any]
 Objects = dict[str, Json]
 
 NAMESPACE = "berth-system"
-RELEASED_COMMITS = ("43bcad1", "a945453a", "5ba47329", "52bcc539")
+RELEASED_COMMITS = ("43bcad1", "a945453a", "5ba47329", "52bcc539", "f32e6b73", "8d916cd7")
 # The last of them that did not derive rights from the configuration.
 LAST_WITHOUT_DERIVED_RIGHTS = "5ba47329"
 RIGHTS = {
@@ -290,7 +290,8 @@ class Checks:
                 allowed = "|".join(intended_changes(commit, values))
                 # `--reuse-values` brings the released defaults.
                 for new in (self.render(values), self.render(chart.merge_values(values))):
-                    lost |= {path for path in losses(old, without_new_marks(new)) if not re.search(allowed, path)}
+                    changed = losses(without_new_marks(old), without_new_marks(new))
+                    lost |= {path for path in changed if not re.search(allowed, path)}
                     lost |= rights(old) ^ rights(new)
             self.check(f"{len(cases)} sets of values of {commit} keep their effect", not lost, sorted(lost))
 
