@@ -200,7 +200,7 @@ extension ChaosWorld {
         self.store.guards = self.store.guards.filter { $0.value == .twoBudgets }
         self.releaseSpares()
         self.endExpiry()
-        if self.onCall.isPresent { self.dismissOperator() }
+        self.dismissOperator()
         for name in self.hardware.keys.sorted() { self.heal(name) }
         for node in self.store.nodes.values.sorted(by: { $0.name < $1.name }) where node.machine != nil {
             self.heal(node.name)

@@ -76,7 +76,7 @@ extension ChaosWorld {
     }
 
     /// Like `berth drain`.
-    private mutating func drain(_ name: NodeName, bySeconds seconds: Int64?) {
+    mutating func drain(_ name: NodeName, bySeconds seconds: Int64?) {
         guard var node = self.store.nodes[name] else { return }
         node.drainSeconds = seconds
         node.taints.removeAll { $0.key == Taint.drainedKey }

@@ -59,6 +59,9 @@ extension ChaosWorld {
         case .takeBack:
             self.addNodes(3)
             self.addWork(count: 3) { $0.team = "a" }
+        case .drain:
+            self.addNodes(3)
+            self.addWork(count: 2, isGang: self.generator.once(in: 2))
         }
     }
 
@@ -88,6 +91,7 @@ extension ChaosWorld {
             guard let node = self.node(ofWorkload: 0) else { return }
             self.breakHardware(of: node, forMillis: 500_000)
         case .takeBack: self.addWork { $0.team = "b" }
+        case .drain: if let node = self.node(ofWorkload: 0) { self.drain(node, bySeconds: NodeDeparture.whenFree) }
         case .emptying, .backToSpot, .backToSpotAtLimit, .reclaimingMarket, .drift, .lateBorrower, .startTimeout,
             .reclaimedGang, .retiredNode, .spare:
             break
@@ -110,7 +114,7 @@ extension ChaosWorld {
         case .drift: if let node { self.drift(node) }
         case .lateBorrower: self.addWork(gpus: 1) { ($0.priority, $0.estimateSeconds, $0.runSeconds) = (-1, 60, 900) }
         case .moveForGang, .lostPin, .incompleteGang, .brokenGang, .startTimeout, .repair, .retiredNode, .spare,
-            .takeBack:
+            .takeBack, .drain:
             break
         }
     }

@@ -1,7 +1,7 @@
 /// A situation that random work seldom reaches. A world with a scene builds it, among a few random faults.
 package enum Scene: CaseIterable, Sendable {
     case emptying, backToSpot, backToSpotAtLimit, moveForGang, reclaimingMarket, drift, lateBorrower
-    case lostPin, incompleteGang, brokenGang, startTimeout, repair, reclaimedGang, retiredNode, spare, takeBack
+    case lostPin, incompleteGang, brokenGang, startTimeout, repair, reclaimedGang, retiredNode, spare, takeBack, drain
 
     /// Every seventh world has one, each in turn.
     package init?(seed: UInt64) {
