@@ -12,7 +12,7 @@ struct SnapshotTests {
     private static let now: Int64 = 1_764_000_000
 
     /// One node, a waiting pod with secrets, and the hold for a moved pod on that node.
-    private func save(holdsNode: Bool) async throws -> CommandResponse {
+    private func save(holdsNode: Bool, owner: String = "") async throws -> CommandResponse {
         let client = KubernetesClient(transport: InProcessTransport(FakeAPIServer(now: { Self.now })))
         try await client.create(try #require(JSONTree(parsing: Manifest.node("gpu-1"))), in: .nodes)
         let pod = """
@@ -41,7 +41,10 @@ struct SnapshotTests {
         try await client.create(
             [
                 "metadata": ["name": "berth-controller-holds"],
-                "data": ["successors": .string(holdsNode ? successor : "[]")],
+                "data": [
+                    "successors": .string(
+                        holdsNode ? successor.replacing("[{", with: "[{" + owner, maxReplacements: 1) : "[]")
+                ],
             ],
             in: path)
         return try await SnapshotRun(namespace: "default", configurationFile: nil, version: "1", atSeconds: Self.now)
@@ -57,10 +60,11 @@ struct SnapshotTests {
         }
     }
 
-    @Test("a later plan of the file respects the controller's holds", arguments: [false, true])
-    func holds(holdsNode: Bool) async throws {
-        let file = InputFile(
-            name: "s.json", bytes: Array(try await self.save(holdsNode: holdsNode).standardOutput.utf8))
+    @Test(
+        "a later plan of the file respects the controller's holds", arguments: [false, true], ["", #""ownerUID":"u","#])
+    func holds(holdsNode: Bool, owner: String) async throws {
+        let saved = try await self.save(holdsNode: holdsNode, owner: owner).standardOutput
+        let file = InputFile(name: "s.json", bytes: Array(saved.utf8))
         let table = PlanRun(request: PlanRun.Request(atSeconds: Self.now + 86_400)).respond(to: [file]).standardOutput
         #expect(table.contains("NodesReserved") == holdsNode)
         #expect(table.contains("Pods that would be placed") == !holdsNode)

@@ -400,6 +400,7 @@ package struct PlanRun: Sendable {
         _ = loop.apply(.leadershipGained, atMillis: 0)
         loop.use(quotaRoom: facts.quotas.byNamespace)
         loop.use(isPaused: self.isPaused, atMillis: 0)
+        loop.receive(facts.records.owners, atMillis: 0)
         for record in facts.records.results { loop.receive(record, atMillis: 0) }
         _ = loop.apply(facts.refusals.map(Event.podRefused) + [.observed(cluster)], atMillis: 0)
         guard let published = loop.published else { preconditionFailure("the control loop published no plan") }

@@ -1,11 +1,14 @@
 package import ControlLoop
 package import KubernetesAPI
+package import SchedulingModel
 
 /// The controller's records among the objects of a cluster or an export.
 package struct ExportedRecords: Sendable {
     /// For `ControlLoop.receive`. A kind of record is left out if there are several, because the controller's cannot be
     /// told from others.
     package private(set) var results: [RecordResult] = []
+    /// The owners that the holds wait for. A plan watches no owners, so it trusts the controller that they still run.
+    package private(set) var owners: OwnerUpdate = OwnerUpdate()
     package private(set) var hasSpending: Bool = false
 
     package init(among objects: [ManifestObject], atSeconds now: Int64) {
@@ -17,7 +20,11 @@ package struct ExportedRecords: Sendable {
             self.results.append(.faults(.read(FaultMemoryObject.memory(object))))
         }
         if let object = only(HoldMemoryObject.isMemory) {
-            self.results.append(.holds(.read(HoldMemoryObject.memory(object))))
+            let memory: HoldMemory = HoldMemoryObject.memory(object)
+            self.results.append(.holds(.read(memory)))
+            for uid in memory.successors.compactMap(\.ownerUID) + memory.restarts.values.compactMap(\.owner) {
+                self.owners.states[OwnerKey(namespace: "", name: uid)] = OwnerState(uid: uid, wantedPods: nil)
+            }
         }
         if let memory = MarketMemoryObject.memory(among: records, atSeconds: now) {
             self.results.append(.market(.read(memory)))
