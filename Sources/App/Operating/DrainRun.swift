@@ -51,15 +51,17 @@ package struct DrainRun: Sendable {
             return .failed(.badInput, ["error: found no node \(missing), so nothing was changed"])
         }
         if nodes.isEmpty { return .failed(.badInput, ["error: no node matches \(self.selector ?? "")"]) }
-        var (changed, errors): ([String], [String]) = ([], [])
+        var (changed, warnings, errors): ([String], [String], [String]) = ([], [], [])
         for node in nodes {
             do throws(KubernetesError) {
-                if !self.isDryRun { try await self.write(on: node, client) }
+                if !self.isDryRun, let time = try await self.write(on: node, client) {
+                    warnings.append("warning: node \(node) was to be empty by \(time); this drain replaces that time")
+                }
                 changed.append(node)
             } catch { errors.append("error: node \(node) was not changed: \(error)") }
         }
         var response: CommandResponse = await self.outcome(for: changed, client)
-        response.standardError += SafeText.lines(errors)
+        response.standardError += SafeText.lines(warnings + errors)
         response.status = errors.isEmpty ? .success : .unavailable
         return response
     }
@@ -87,7 +89,11 @@ package struct DrainRun: Sendable {
     }
 
     /// The patch replaces all taints, so it fails if the node has changed since it was read.
-    private func write(on name: String, _ client: KubernetesClient, attempt: Int = 1) async throws(KubernetesError) {
+    ///
+    /// - Returns: The time of an earlier drain, if this drain has replaced it.
+    private func write(
+        on name: String, _ client: KubernetesClient, attempt: Int = 1
+    ) async throws(KubernetesError) -> String? {
         let node: JSONTree = JSONTree(try await client.get(.node(name)).root)
         var taints: [JSONTree] =
             node["spec"]?["taints"]?.elements.filter { $0["key"]?.string != Taint.drainedKey } ?? []
@@ -105,7 +111,11 @@ package struct DrainRun: Sendable {
             try await client.patch(.node(name), .merge, ["metadata": metadata, "spec": ["taints": .array(taints)]])
         } catch {
             guard error.status?.code == 409, attempt < Self.attemptLimit else { throw error }
-            try await self.write(on: name, client, attempt: attempt + 1)
+            return try await self.write(on: name, client, attempt: attempt + 1)
         }
+        guard let old = node["metadata"]?["annotations"]?[NodeDeparture.drainKey]?.string, let new = value.string else {
+            return nil
+        }
+        return old != new && old.first?.isNumber == true ? old : nil
     }
 }
