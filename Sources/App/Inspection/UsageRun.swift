@@ -100,7 +100,8 @@ package struct UsageRun {
             .badInput,
             [
                 "error: \(url): found no DCGM_FI_DEV_GPU_UTIL\(selected) in \(period), expected the metrics of "
-                    + "NVIDIA's dcgm-exporter or of Berth's controller"
+                    + "NVIDIA's dcgm-exporter or of Berth's controller",
+                "If Prometheus scrapes either today, it has no samples of that period. A month ends at its last full hour",
             ])
     }
 
