@@ -22,7 +22,7 @@ struct ProtectionTableTests {
         let held: [String] = zip(names, Case.allCases).filter { holds($1) }.map(\.0)
         let others: [String] = names.filter { !held.contains($0) }
         if held.isEmpty || others.isEmpty { return held.isEmpty ? "none" : "all" }
-        return others.count <= 2 ? "all but " + others.joined(separator: ", ") : held.joined(separator: ", ")
+        return others.count <= 2 ? "all but " + others.joined(separator: " and ") : held.joined(separator: ", ")
     }
 
     @Test("the manual lists the protections for each cause of evictions")
