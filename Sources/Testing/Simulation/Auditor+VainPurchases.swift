@@ -17,7 +17,7 @@ extension Auditor {
             let isAwaited = replica.view.claims.values.contains { claim in
                 guard claim.offering == purchase.offering else { return false }
                 if claim.phase == .launched { return claim.sinceMillis > settled }
-                // It has not learnt that yet, although the launch has machines.
+                // The wait has not begun if the launch has machines, but the provider has not confirmed it.
                 return claim.phase == .launching && world.cloud.instances.values.contains { $0.token == claim.token }
             }
             guard
