@@ -99,4 +99,18 @@ struct ScaleDownPlanningTests {
     func claimedShare() {
         #expect(ConsolidationPlanner.share(of: [.claiming("a", 2)], on: .claimable("n", .gpus(8))) == 0.25)
     }
+
+    @Test("a job that fills its machine does not move to a dearer one that may end first", arguments: [1, 2])
+    func fullMachine(gpuCount: Int) throws {
+        let now: Int64 = 1_000_000
+        var pods = [PodState.gpu("small", count: 1, on: "a"), .gpu("host", count: 2, on: "b")]
+        for index in pods.indices { pods[index].runTime.startSeconds = now - 86_400 }
+        let snapshot = ClusterSnapshot(nodes: [.gpu("a", count: gpuCount), .gpu("b", count: 4)], pods: pods)
+        var planner = ConsolidationPlanner()
+        planner.nodePrices = [NodeName("a"): 1_000_000, NodeName("b"): 5_672_000]
+        let planned = try planner.plan(
+            snapshot, owned: [self.owned("a", price: 1_000_000)],
+            pools: [NodePool(name: "gpus", offerings: [], nodeCount: 2)], limits: .init(), atSeconds: now)
+        #expect(planned.count == gpuCount - 1)
+    }
 }

@@ -124,7 +124,7 @@ public struct ConsolidationPlanner: Sendable {
             else { continue }
             trials += 1
             if let moves = try ledger.moves(of: indexes, awayFrom: node.name),
-                case let added = self.addedCost(of: moves, in: ledger.snapshot, atSeconds: now),
+                case let added = self.addedCost(of: moves, off: node, in: ledger.snapshot, atSeconds: now),
                 added == 0 || added < gain * Double(node.pricePerHourMicroUSD)
             {
                 ledger.scaleDown(node, moves: moves)
@@ -151,7 +151,17 @@ public struct ConsolidationPlanner: Sendable {
     }
 
     /// What the destinations are expected to cost after their present pods have ended, in millionths of a dollar.
-    private func addedCost(of moves: [Assignment], in snapshot: ClusterSnapshot, atSeconds now: Int64) -> Double {
+    ///
+    /// Infinite if pods that fill their node might prolong a more expensive one. They would save little, because new work would
+    /// take those free devices too, and they could keep the destination for far longer than `savingHours`.
+    private func addedCost(
+        of moves: [Assignment], off node: OwnedNode, in snapshot: ClusterSnapshot, atSeconds now: Int64
+    ) -> Double {
+        let moved: [PodState] = moves.compactMap { snapshot.podIndex(of: $0.pod) }.map { snapshot.pods[$0] }
+        let users: [PodState] = moved.filter { $0.node == node.name && $0.usesDevices }
+        let isFull: Bool =
+            !users.isEmpty
+            && snapshot.nodeIndex(of: node.name).map { Self.share(of: users, on: snapshot.nodes[$0]) >= 1 } == true
         let destinations: [NodeName: [Assignment]] = Dictionary(grouping: moves, by: \.node)
         let residents: [NodeName?: [PodState]] = Dictionary(
             grouping: snapshot.pods.filter {
@@ -164,6 +174,7 @@ public struct ConsolidationPlanner: Sendable {
             let present: [PodState] = residents[destination.key] ?? []
             let before: Lifetime = Lifetime(of: present, within: self.savingHours, atSeconds: now)
             let after: Lifetime = Lifetime(of: present + coming, within: self.savingHours, atSeconds: now)
+            if isFull, !coming.isEmpty, price > node.pricePerHourMicroUSD, !before.isCertain { return .infinity }
             return sum + Double(price) * max(0, after.hours - before.hours)
         }
     }
