@@ -20,6 +20,8 @@ struct PoolTemplates: Sendable {
     /// The devices of the newest complete node of each machine type.
     private var devices: [SeenDevices.Key: SeenDevices] = [:]
     private var overheads: [NodeOffering.ID: ResourceAmounts] = [:]
+    /// The nodes from which there was nothing more to learn. Most surveys see the same ones again.
+    private var studied: [SeenNode] = []
 
     mutating func declare(_ pools: [NodePool]) {
         let before = (pools: self.declared, texts: self.texts)
@@ -46,10 +48,10 @@ struct PoolTemplates: Sendable {
                 taints: pool.offerings.first?.template.taints ?? [], allocatable: pool.declaredAllocatable))
     }
 
-    /// - Parameter nodes: The nodes that the pools have now.
-    mutating func learn(from nodes: [SeenNode]) {
-        guard !nodes.isEmpty else { return }
-        var nodes = self.withAllDaemons(nodes).sorted { $0.isOlder(than: $1) }
+    /// - Parameter present: The nodes that the pools have now.
+    mutating func learn(from present: [SeenNode]) {
+        guard !present.isEmpty, present != self.studied else { return }
+        var nodes = self.withAllDaemons(present).sorted { $0.isOlder(than: $1) }
         let devices: [SeenDevices.Key: SeenDevices] = self.devices
         // What an incomplete node lacks, such as the labels of its GPUs, is still expected on the next one.
         for index in nodes.indices where !self.learnDevices(from: nodes[index]) { nodes[index].isSettled = false }
@@ -61,7 +63,9 @@ struct PoolTemplates: Sendable {
         let settled = nodes.filter(\.isSettled).reduce(into: self.settled) { known, node in
             known[node.kind] = known[node.kind]?.updated(by: node) ?? node
         }
-        guard seen != self.seen || settled != self.settled || devices != self.devices else { return }
+        guard seen != self.seen || settled != self.settled || devices != self.devices else {
+            return self.studied = present
+        }
         self.seen = seen
         self.settled = settled
         self.describe()
@@ -183,7 +187,7 @@ struct PoolTemplates: Sendable {
     // MARK: Describing
 
     private mutating func describe() {
-        self.overheads = [:]
+        (self.overheads, self.studied) = ([:], [])
         self.pools = self.declared.map { pool in
             var pool = pool
             for index in pool.offerings.indices { self.describe(&pool.offerings[index], of: pool) }

@@ -45,8 +45,13 @@ extension Consolidation {
     }
 
     /// Bought nodes with pods, in pools that allow consolidation, `inOrder`. Those with a job that would repeat its
-    /// work are left out.
-    func candidates(_ view: ClusterView) -> [ConsolidationPlanner.OwnedNode] {
+    /// work are left out, and so are those for whose pods too few devices are free.
+    ///
+    /// - Parameter reserved: Nodes that get no further pods.
+    func candidates(
+        in snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, _ view: ClusterView
+    ) -> [ConsolidationPlanner.OwnedNode] {
+        lazy var free: FreeDevices = FreeDevices(snapshot, besides: reserved.union(view.emptyBoughtNodes))
         let pools = Set(view.templates.pools.filter(\.movesPods).map(\.name))
         var owned: [NodeName: ConsolidationPlanner.OwnedNode] = [:]
         for launch in view.launches.all where pools.contains(launch.claim.pool) {
@@ -59,7 +64,8 @@ extension Consolidation {
                 guard let node = view.cluster.node(of: machine), view.scaleDowns[node.name] == nil,
                     view.interrupted.notices[node.name] == nil,
                     self.state.occupancy[node.name] != nil, node.slice == nil,
-                    !view.cluster.pods(on: node.name).contains(where: \.state.repeatsWork)
+                    !view.cluster.pods(on: node.name).contains(where: \.state.repeatsWork),
+                    free.mayTakePods(of: node.name)
                 else { continue }
                 owned[node.name] = view.owned(node, by: launch.claim)
             }

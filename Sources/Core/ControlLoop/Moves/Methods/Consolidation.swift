@@ -95,7 +95,8 @@ struct Consolidation: Sendable {
         var allowances: [String: Int] = Self.allowances(view)
         let destinations: Set<NodeName?> = Set(
             snapshot.pods.filter { $0.standIn?.cause == .moved }.map(\.nominatedNode))
-        let candidates: [ConsolidationPlanner.OwnedNode] = self.candidates(view).filter {
+        let candidates: [ConsolidationPlanner.OwnedNode] = self.candidates(in: snapshot, besides: reserved, view).filter
+        {
             !reserved.contains($0.name) && !destinations.contains($0.name) && allowances[$0.pool, default: 0] > 0
         }
         let movableTimes = self.movableTimes(candidates, view)
@@ -106,10 +107,7 @@ struct Consolidation: Sendable {
             self.state.lookAgain(atMillis: quiet.isEmpty ? next : min(next ?? earliest, earliest))
             return []
         }
-        let hopeful = quiet.filter(FreeDevices(snapshot, besides: reserved.union(view.emptyBoughtNodes)).mayTakePods)
-        let untried =
-            hopeful.isEmpty
-            ? [] : self.state.untried(of: hopeful, asking: self.question(snapshot, candidates, reserved, view))
+        let untried = self.state.untried(of: quiet, asking: self.question(snapshot, candidates, reserved, view))
         guard !untried.isEmpty else {
             self.state.lookAgain(atMillis: next)
             return []

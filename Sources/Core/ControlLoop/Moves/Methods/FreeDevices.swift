@@ -1,4 +1,3 @@
-import CapacityPlanner
 import SchedulingModel
 
 /// Counts free devices. In a busy cluster this rules out most nodes for consolidation without a plan.
@@ -51,12 +50,12 @@ struct FreeDevices {
     }
 
     /// False if the other nodes have too few free devices for the node's pods, or none has enough for the largest.
-    func mayTakePods(of node: ConsolidationPlanner.OwnedNode) -> Bool {
-        (self.used[node.name]?.entries ?? []).allSatisfy {
-            let own: Int64 = self.free[node.name]?[$0.name] ?? 0
+    func mayTakePods(of node: NodeName) -> Bool {
+        (self.used[node]?.entries ?? []).allSatisfy {
+            let own: Int64 = self.free[node]?[$0.name] ?? 0
             let (first, second): (Int64, Int64) = self.widest[$0.name] ?? (0, 0)
             return $0.amount <= self.total[$0.name] - own
-                && self.largest[node.name]?[$0.name] ?? 0 <= (own == first ? second : first)
+                && self.largest[node]?[$0.name] ?? 0 <= (own == first ? second : first)
         }
     }
 }
