@@ -5,18 +5,18 @@ import Testing
 
 @Suite("The simulated Karpenter")
 struct SimulatedKarpenterTests {
-    /// The second in which each node joins, for two launches of five machines.
-    private static func joinSeconds() throws -> [[Int64]] {
+    /// The second in which each node joins, for two launches of this size.
+    private static func joinSeconds(size: Int = 5) throws -> [[Int64]] {
         let clock: Mutex<Int64> = Mutex(0)
         var server: FakeAPIServer = FakeAPIServer(now: { clock.withLock { 1_764_000_000 + $0 } })
         server.serveKarpenter()
         try server.restore([["apiVersion": "karpenter.k8s.aws/v1", "kind": "EC2NodeClass", "metadata": ["name": "c"]]])
         try server.restore(
-            (0..<10).map { index -> JSONTree in
+            (0..<2 * size).map { index -> JSONTree in
                 [
                     "apiVersion": "karpenter.sh/v1", "kind": "NodeClaim",
                     "metadata": [
-                        "name": .string("m\(index)"), "labels": ["berth.dev/launch": .string("l\(index / 5)")],
+                        "name": .string("m\(index)"), "labels": ["berth.dev/launch": .string("l\(index / size)")],
                     ],
                     "spec": ["nodeClassRef": ["group": "karpenter.k8s.aws", "name": "c"]],
                 ]
@@ -31,7 +31,7 @@ struct SimulatedKarpenterTests {
                 joined[index] = joined[index] ?? step / 2
             }
         }
-        return [0..<5, 5..<10].map { $0.compactMap { joined[$0] } }
+        return [0..<size, size..<2 * size].map { $0.compactMap { joined[$0] } }
     }
 
     @Test("the nodes of a launch join one by one, and launches overlap")
@@ -44,5 +44,10 @@ struct SimulatedKarpenterTests {
         let launches: [[Int64]] = try Self.joinSeconds()
         #expect(launches.contains { $0 != $0.sorted() })
         #expect(try Self.joinSeconds() == launches)
+    }
+
+    @Test("several nodes of a large launch join in one second")
+    func largeLaunch() throws {
+        #expect(try Self.joinSeconds(size: 32).joined().count { $0 == 1 } == 8)
     }
 }

@@ -6,7 +6,8 @@ import KubernetesAPI
 /// of a node, such as `cpu=96,nvidia.com/gpu=8`. `fake-apiserver.berth.dev/capacity` contains the number of available
 /// machines per zone or type, such as `us-east-1a=2`. A claim gets the first type and zone that it allows and that have one.
 ///
-/// The nodes of one of Berth's launches join one per second, in a seeded order. Launches do not wait for each other.
+/// The nodes of one of Berth's launches join in a seeded order: one per second, or an eighth of the rest if that is more.
+/// Launches do not wait for each other.
 ///
 /// If there is no capacity for a claim, the claim gets a warning event and is deleted, as in the real Karpenter. Call
 /// `step` regularly. The result depends only on the server's objects and clock.
@@ -46,7 +47,11 @@ public struct SimulatedKarpenter: Sendable {
         }
         for (launch, claims) in booted.sorted(by: { $0.key < $1.key }) where self.joinedAt[launch] != server.now() {
             self.joinedAt[launch] = server.now()
-            self.register(claims[Int(FakeAPIServer.nextRandom(&self.randomState) % UInt64(claims.count))], &server)
+            var waiting: [JSONTree] = claims
+            for _ in 0..<max(1, claims.count / 8) {
+                let index: Int = Int(FakeAPIServer.nextRandom(&self.randomState) % UInt64(waiting.count))
+                self.register(waiting.remove(at: index), &server)
+            }
         }
     }
 
