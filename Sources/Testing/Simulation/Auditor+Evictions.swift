@@ -87,7 +87,7 @@ extension Auditor {
             return
         }
         // An only replica also leaves a drifted node, which is documented.
-        if case .replaced(let node) = reason, workload.podCount == 1, world.driftedNodes.contains(node) { return }
+        if case .replaced(let node) = reason, workload.podCount == 1, world.explainsMoveByDrift(of: node) { return }
         let isServed = world.store.podsByKey.contains {
             $0.key != pod.state.key && $0.state.replica == replica && !$0.state.isTerminating
         }

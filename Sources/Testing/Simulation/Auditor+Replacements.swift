@@ -34,7 +34,7 @@ extension Auditor {
             let to = offerings.first(where: { $0.key == claim.offering })
         else { return }
         self.replacementTokens.insert(claim.token)
-        guard !world.driftedNodes.contains(NodeName(old.id.rawValue)) else { return }
+        guard !world.explainsMoveByDrift(of: NodeName(old.id.rawValue)) else { return }
         let (before, after) = (from.pricePerHourMicroUSD, to.pricePerHourMicroUSD)
         let pods = world.store.pods.values.map(\.state)
         let gangs = Set(pods.filter { $0.node == claim.replaces }.compactMap(\.group))

@@ -69,6 +69,7 @@ extension ChaosWorld {
         case .unavailable: self.after(quick, .reply(index, generation: generation, action.id, .unavailable))
         case .conflict: self.after(quick, .reply(index, generation: generation, action.id, .conflict))
         case .rejected:
+            self.auditor.machineUse.noteDeniedCall(for: action.target.key, in: self.store, atMillis: self.now)
             self.after(quick, .reply(index, generation: generation, action.id, .rejected("denied by a policy")))
         case .crash:
             if self.generator.once(in: 2) { self.after(quick, .land(call)) }

@@ -16,17 +16,23 @@ extension ChaosWorld {
         guard var node = self.store.nodes[name], !node.isDrifted else { return }
         self.count("node that has drifted")
         self.note("\(name) has drifted")
-        self.driftedNodes.insert(name)
+        self.driftEndMillis[name] = .max
         node.labels[NodeState.driftLabel] = "true"
         self.store.put(node)
     }
 
     /// The change of the pool is undone.
     mutating func endDrift() {
-        for name in self.driftedNodes.sorted() {
+        for name in self.driftEndMillis.keys.sorted() {
             guard var node = self.store.nodes[name], node.isDrifted else { continue }
+            self.driftEndMillis[name] = self.now
             node.labels[NodeState.driftLabel] = nil
             self.store.put(node)
         }
+    }
+
+    /// Whether the node has drifted, or had so recently that a move off it may still be under way.
+    func explainsMoveByDrift(of node: NodeName) -> Bool {
+        self.driftEndMillis[node].map { $0 > self.now - 600_000 } ?? false
     }
 }

@@ -22,6 +22,7 @@ extension ChaosWorld {
         self.count("watch that lags")
         self.note("watch \(kind) of replica \(index) lags by \(lag) ms")
         self.replicas[index].slowWatch = SlowWatch(kind: kind, lagMillis: lag, untilMillis: self.now + 40_000)
+        if kind == SimulatedStore.Change.podKind { self.replicas[index].slowPodWatch = self.replicas[index].slowWatch }
     }
 
     func extraLagMillis(of change: SimulatedStore.Change, for index: Int) -> Int64 {
@@ -32,7 +33,8 @@ extension ChaosWorld {
 
     /// Whether a slow watch may have hidden a pod from the replica when it made a call that lands now.
     func seesPodsLate(_ index: Int) -> Bool {
-        self.replicas[index].lastDelivery[SimulatedStore.Change.podKind] > self.now - 3000
-            && self.replicas[index].slowWatch != nil
+        let called: Int64 = self.now - 3000
+        return self.replicas[index].slowPodWatch?.mayLag(atMillis: called) == true
+            && self.replicas[index].lastDelivery[SimulatedStore.Change.podKind] > called
     }
 }

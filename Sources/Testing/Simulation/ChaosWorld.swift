@@ -105,8 +105,8 @@ struct ChaosWorld {
     var quota: SimulatedQuota = SimulatedQuota()
     /// Nil if there is no monthly limit.
     var month: SimulatedMonth?
-    /// The nodes that have ever drifted.
-    var driftedNodes: Set<NodeName> = []
+    /// For each node that has drifted, when that was undone; `.max` while it lasts.
+    var driftEndMillis: [NodeName: Int64] = [:]
     var memories: RecordsInMemory = RecordsInMemory()
     /// The launch that the node group of each offering records as open.
     var openLaunches: [OfferingKey: OpenLaunch] = [:]

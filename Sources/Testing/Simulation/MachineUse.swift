@@ -18,7 +18,8 @@ struct MachineUse {
     private var startedPods: Set<PodKey> = []
     private var lastPodEndMillis: Int64 = .min
     private var lastFaultMillis: Int64 = .min
-    private var lastDenialMillis: Int64 = .min
+    private var lastPoolDenialMillis: Int64 = .min
+    private var denialMillis: [PodKey: Int64] = [:]
     private var faultyNodes: Set<NodeName> = []
     private var recoveryMillis: [NodeName: Int64] = [:]
 
@@ -65,14 +66,24 @@ struct MachineUse {
 
     mutating func note(fault: String, atMillis now: Int64) {
         if !Self.harmlessFaults.contains(where: fault.starts(with:)) { self.lastFaultMillis = now }
-        if fault.hasSuffix("call rejected") { self.lastDenialMillis = now }
+        if fault == "pool call rejected" { self.lastPoolDenialMillis = now }
     }
 
-    /// Whether a pod of the order runs on a node that has recovered since, or has not started after a denied call.
+    /// The denial also keeps the other members of the pod's gang waiting.
+    mutating func noteDeniedCall(for key: PodKey, in store: SimulatedStore, atMillis now: Int64) {
+        self.denialMillis[key] = now
+        guard let gang = store.pods[key]?.state.group else { return }
+        for member in store.pods.values where member.state.group == gang { self.denialMillis[member.state.key] = now }
+    }
+
+    /// Whether a pod of the order runs on a node that has recovered since, or has not started after a denied call for the
+    /// order's pods or for a machine.
     private func hasRecoveryOrDenial(_ order: Order, _ world: ChaosWorld) -> Bool {
-        order.pods.contains { pod in
-            guard let node = world.store.pods[pod]?.state.node else { return self.lastDenialMillis >= order.millis }
-            return self.recoveryMillis[node] ?? .min >= order.millis - Self.lagMillis
+        let denial: Int64 = order.pods.compactMap { self.denialMillis[$0] }.reduce(self.lastPoolDenialMillis, max)
+        return order.pods.contains { pod in
+            guard let node = world.store.pods[pod]?.state.node else { return denial >= order.millis }
+            guard let recovery = self.recoveryMillis[node] else { return false }
+            return recovery >= order.millis - Self.lagMillis
         }
     }
 

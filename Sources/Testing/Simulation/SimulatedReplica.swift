@@ -18,6 +18,8 @@ struct SimulatedReplica {
     /// The `kindIndex` of the watch that delivers nothing.
     var failingWatch: Int?
     var slowWatch: ChaosWorld.SlowWatch?
+    /// The last slow watch of pods. Its events may still be on their way when another watch slows down.
+    var slowPodWatch: ChaosWorld.SlowWatch?
     var polls: ChaosWorld.Polls = ChaosWorld.Polls()
     /// The GPUs that the quota has left, as last delivered.
     var quotaRoom: Int64?
