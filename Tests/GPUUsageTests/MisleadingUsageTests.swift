@@ -126,4 +126,11 @@ struct MisleadingUsageTests {
             .init(labels: ["UUID": "b", "Hostname": "exporter-x"]))
         #expect(usage.pools.map(\.name) == ["gpus"] && usage.total.dollars == 24)
     }
+
+    @Test("an earlier machine does not get the price of the node that now has its name")
+    func reusedName() async throws {
+        let former = Exporter.Series(labels: Self.train(["UUID": "old", "pod": "done"]), hours: 10, isCurrent: false)
+        let usage = try await Self.usage(former, .init(labels: Self.train(), hours: 2))
+        #expect(usage.goneHours == 10)
+    }
 }

@@ -69,6 +69,12 @@ public struct ClusterUsage: Hashable, Sendable {
     /// The average of the period counts only if the workload held GPUs for at least this share of it.
     private static let leastHeldShare = 0.5
 
+    /// The cards of the machine that last had this host name. A cloud reuses names, also for another capacity type.
+    private static func presentCards(among devices: [DeviceUsage]) -> Set<String> {
+        let current: [DeviceUsage] = devices.filter { $0.recent?.isCurrent == true && !$0.node.isEmpty }
+        return Set((current.isEmpty ? devices : current).map(\.card))
+    }
+
     /// - Parameters:
     ///   - poolName: The pool of a node; nil if it is in none.
     ///   - dollarsPerHour: The price of a node; nil if unknown.
@@ -79,7 +85,7 @@ public struct ClusterUsage: Hashable, Sendable {
         let scope = UsageScope(devices, in: snapshot)
         let devices = scope.devices
         let hierarchy = GroupHierarchy(snapshot.groups)
-        let cardsByNode = Dictionary(grouping: devices, by: \.node).mapValues { Set($0.map(\.card)).count }
+        let cardsByNode: [String: Set<String>] = Dictionary(grouping: devices, by: \.node).mapValues(Self.presentCards)
         var (namespaces, workloads, pools): ([String: Row], [String: Row], [String: Row]) = ([:], [:], [:])
         var running: [String: [DeviceUsage]] = [:]
         self.total = Row(name: "")
@@ -96,8 +102,9 @@ public struct ClusterUsage: Hashable, Sendable {
             let isSamePod: Bool = !knowsEnds || device.recent?.isCurrent == true
             let names = [isSamePod ? pod?.node : nil, NodeName(device.node), nodeByHost[device.node]]
             let node = names.compactMap { $0.flatMap(snapshot.nodeIndex(of:)) }.first
-            let state = node.map { snapshot.nodes[$0] }
-            let price = state.flatMap(dollarsPerHour).map { $0 / Double(max(1, cardsByNode[device.node] ?? 1)) }
+            let cards: Set<String> = cardsByNode[device.node] ?? []
+            let state = cards.contains(device.card) ? node.map { snapshot.nodes[$0] } : nil
+            let price = state.flatMap(dollarsPerHour).map { $0 / Double(cards.count) }
             return (device: device, pod: pod, state: state, price: price)
         }
         for (device, pod, state, price) in located {
