@@ -411,8 +411,8 @@ package struct PlanRun: Sendable {
             throw RefusedPlan(plan: published.plan, violations: published.purchaseViolations)
         }
         // The controller would offer these nodes in its next cycle to the pods for which it can buy no others.
-        if !loop.podsAllowedOnSpot.isSubset(of: facts.allowedOnSpot)
-            || loop.plannedPrices.contains(where: { facts.plannedPrices[$0.key] ?? .min < $0.value })
+        let hasHigherPrice: Bool = loop.plannedPrices.contains { facts.plannedPrices[$0.key] ?? .min < $0.value }
+        if !loop.podsAllowedOnSpot.isSubset(of: facts.allowedOnSpot) || hasHigherPrice
             || loop.podsThatMayEndWork?.isSubset(of: facts.mayEndWork) == false
         {
             var facts = facts

@@ -26,7 +26,10 @@ package final class SpotRule {
 
     /// A quick test. If it is false for all members, `avoidsSpot` is false.
     package static func concerns(_ pod: PodState) -> Bool {
-        if pod.stopCost.endsWithNode { return pod.runTime.statedSeconds ?? .max > UnsavedWork.shortSeconds }
+        if pod.stopCost.endsWithNode {
+            let isShort: Bool = pod.runTime.statedSeconds ?? .max <= UnsavedWork.shortSeconds
+            return !isShort
+        }
         return pod.stopCost.lostRuns.count > 0 || UnsavedWork(of: pod).isLong
     }
 

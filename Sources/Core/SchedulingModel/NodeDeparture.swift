@@ -29,7 +29,8 @@ package struct NodeDeparture: Hashable, Sendable {
 
     /// Whether the pod is expected to end before the time of the drain.
     package func awaitsEnd(of pod: PodState, atSeconds now: Int64) -> Bool {
-        self.drainSeconds ?? .min >= pod.runTime.expectedEnd(atSeconds: now) ?? .max
+        guard let drain = self.drainSeconds, let end = pod.runTime.expectedEnd(atSeconds: now) else { return false }
+        return end <= drain
     }
 }
 

@@ -27,8 +27,8 @@ extension ClusterView {
     var passingNodes: [NodeName] {
         self.nodes.values.filter { node in
             let bought: Int64? = node.machine.flatMap { self.launches.table.endSecondsByMachine[$0] }
-            return node.departure.plannedSeconds != nil
-                || node.endSeconds ?? bought ?? .max < self.wallSeconds + NodeDeparture.leadSeconds
+            let endsSoon: Bool = node.endSeconds ?? bought ?? .max < self.wallSeconds + NodeDeparture.leadSeconds
+            return node.departure.plannedSeconds != nil || endsSoon
         }.map(\.name).sorted()
     }
 

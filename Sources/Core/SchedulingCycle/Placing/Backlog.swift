@@ -166,7 +166,8 @@ struct Backlog: Sendable {
         let top: Int32? = self.queues.keys.map(\.priority).max()
         let taken = self.queues.flatMap { form, queue in
             zip(1...Self.candidateLimit, queue.byAge).prefix { count, entry in
-                (form.priority != top || rules.reclaimSeconds(of: entry.ticket) ?? .max <= rules.now)
+                let mayTakeBack: Bool = rules.reclaimSeconds(of: entry.ticket) ?? .max <= rules.now
+                return (form.priority != top || mayTakeBack)
                     && shares.guarantees(
                         count * entry.ticket.thousandths, to: entry.ticket.owner,
                         beforeJobs: entry.ticket.goesBeforeJobs)

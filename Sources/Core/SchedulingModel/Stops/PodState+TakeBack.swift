@@ -56,7 +56,8 @@ extension JobRetries {
     package func areTooFew(toEvict count: Int, ofGang isGang: Bool, countsLost: Bool = false) -> Bool {
         let lost: Int = countsLost ? self.spentCount : 0
         let needed: Int = count + (isGang || self.index != nil ? count : 1)
-        guard self.index != nil else { return self.evictionsLeft ?? .max < needed - lost }
-        return self.evictionsLeft ?? .max < 2 - lost || self.evictionsLeftInJob ?? .max < needed - lost * count
+        let (left, leftInJob): (Int, Int) = (self.evictionsLeft ?? .max, self.evictionsLeftInJob ?? .max)
+        guard self.index != nil else { return left < needed - lost }
+        return left < 2 - lost || leftInJob < needed - lost * count
     }
 }
