@@ -63,13 +63,29 @@ struct LiveSettingsTests {
         #expect(settings.isDefault && settings.warnings.first == "warning: Berth is installed in a and b")
     }
 
-    @Test("in a pause, the preview of a setting shows what Berth would buy after it")
-    func previewInPause() async throws {
-        try await self.install("{}")
+    /// Installs a paused Berth, and submits a pod that has no node.
+    private func pause(settings: String) async throws {
+        try await self.install(settings)
         let lease = #"{"metadata":{"name":"berth-controller","annotations":{"berth.dev/paused":"true"}}}"#
         try await self.create("leases", lease, in: "berth-system")
         try await self.create("namespaces", #"{"metadata":{"name":"ml"}}"#)
         try await self.create("pods", Manifest.pod("p", gpus: "8"), in: "ml")
+    }
+
+    @Test("in a pause, the fix for a pod that Berth could buy a node for is to resume")
+    func fixInPause() async throws {
+        try await self.pause(settings: "pools: [{name: g, instanceTypes: [p4d.24xlarge], zones: [us-east-1a]}]")
+        let amounts = #"{"cpu":"96","memory":"1Ti","pods":"110","nvidia.com/gpu":"8"}"#
+        try await self.create("nodes", #"{"metadata":{"name":"n1"},"status":{"allocatable":\#(amounts)}}"#)
+        try await self.create("pods", Manifest.pod("q", gpus: "8"), in: "ml")
+        let text = try await LivePlan(run: PlanRun(request: PlanRun.Request())).respond(from: self.client)
+            .standardOutput
+        #expect(text.contains("let Berth buy nodes again with berth resume, or add"), "\(text)")
+    }
+
+    @Test("in a pause, the preview of a setting shows what Berth would buy after it")
+    func previewInPause() async throws {
+        try await self.pause(settings: "{}")
         let file = FileManager.default.temporaryDirectory.appending(path: "berth-\(UUID()).yaml")
         try "pools: [{name: g, instanceTypes: [p4d.24xlarge], zones: [us-east-1a]}]"
             .write(to: file, atomically: false, encoding: .utf8)

@@ -96,6 +96,26 @@ struct OneNamespaceTests {
         #expect(response.status == .success)
     }
 
+    @Test("the queue begins with a pause that the controller has published", arguments: ["true", "false"])
+    func pause(isPaused: String) async throws {
+        try await self.create("v1", "namespaces", "{metadata: {name: berth-system}}", in: nil)
+        let data = "{time: '2027-01-15T08:00:00Z', models: '[]', paused: '\(isPaused)'}"
+        try await self.create(
+            "v1", "configmaps", "{metadata: {name: berth-controller-gpus}, data: \(data)}", in: "berth-system")
+        let rbac = "rbac.authorization.k8s.io"
+        try await self.create(
+            "\(rbac)/v1", "clusterroles",
+            "{metadata: {name: r}, rules: [{apiGroups: [''], resources: [configmaps], verbs: [list]}]}", in: nil)
+        try await self.create(
+            "\(rbac)/v1", "clusterrolebindings",
+            """
+            {metadata: {name: r}, roleRef: {apiGroup: \(rbac), kind: ClusterRole, name: r},
+              subjects: [{kind: ServiceAccount, name: her, namespace: ml}]}
+            """, in: nil)
+        let text = try await self.respond { $0.listQueue(in: "ml") }.standardOutput
+        #expect(text.hasPrefix("Berth is paused") == (isPaused == "true"), "\(text)")
+    }
+
     @Test("the queue as JSON has the keys of a plan's queue, and a warning about its source")
     func json() async throws {
         let response = try await self.respond { request in

@@ -141,4 +141,32 @@ struct StopRecordTests {
             }
         }
     }
+
+    @Test("the leader confirms a pause, and publishes it beside the free GPUs")
+    func publishedPause() async throws {
+        try await self.cluster.addNode("n1")
+        let lease = ResourcePath(
+            apiVersion: "coordination.k8s.io/v1", plural: "leases", namespace: "default", name: "berth-controller")
+        try await self.cluster.withController(self.cluster.controller("first")) {
+            try await eventually("the leader says that it reads pauses") {
+                let object = try? await self.cluster.client.get(lease)
+                return object?.root["metadata"]?["annotations"]?["berth.dev/reads-pause"]?.string == "first"
+            }
+            try await self.cluster.client.patch(
+                lease, .merge, ["metadata": ["annotations": ["berth.dev/paused": "true"]]])
+            try await eventually("every user can see the pause") {
+                let object = try? await self.cluster.client.get(Self.path("berth-controller-gpus"))
+                return object?.root["data"]?["paused"]?.string == "true"
+            }
+        }
+    }
+
+    @Test("a namespace does not get the stops of an earlier one with its name")
+    func recreatedNamespace() {
+        var log: ActivityLog = ActivityLog()
+        Self.add("former", in: "ml", to: &log, at: 10)
+        Self.add("own", in: "ml", to: &log, at: 30)
+        #expect(log.stopsByNamespace(since: { _ in 20 })["ml"]?.map(\.stop?.workload) == ["own"])
+        #expect(log.stopsByNamespace(since: { _ in 40 }).isEmpty)
+    }
 }

@@ -57,6 +57,23 @@ struct OperatingTests {
         #expect(try await self.pause(false).standardOutput.hasPrefix("Berth is not paused."))
     }
 
+    @Test("only a leader that knows the pause confirms it", arguments: ["this", "former"])
+    func confirmation(reader: String) async throws {
+        try await self.create(
+            "{metadata: {name: berth-controller, annotations: {berth.dev/reads-pause: \(reader)}}, spec: {}}",
+            in: Self.leases)
+        var run = PauseRun(pauses: true, namespace: "default", atSeconds: Self.now)
+        run.wait = { [client] in
+            var lease = Self.leases
+            lease.name = "berth-controller"
+            _ = try? await client.patch(lease, .merge, ["spec": ["holderIdentity": "this"]])
+        }
+        let response = try await run.respond(from: self.client)
+        #expect(response.status == (reader == "this" ? .success : .unavailable))
+        #expect(response.standardError.contains("ignores a pause") == (reader != "this"))
+        #expect(!response.standardError.contains("no leader has confirmed"))
+    }
+
     @Test("a pause in the wrong namespace fails")
     func pauseWithoutLease() async throws { #expect(try await self.pause(true).status == .unavailable) }
 
@@ -79,5 +96,16 @@ struct OperatingTests {
         #expect(forecast.standardOutput.contains("when it is free"))
         #expect(try await self.drain(["n1", "n2"], .drain(bySeconds: nil)).status == .badInput)
         #expect(try await self.marks() == ["-", "NoExecute"])
+    }
+
+    @Test("a dry run without nodes lists those that are drained, with their own times")
+    func listsDrains() async throws {
+        try await self.createNode()
+        try await self.create("{metadata: {name: n2}}", in: .nodes)
+        let none = try await self.drain([], .drain(bySeconds: nil), isDryRun: true)
+        #expect(none.status == .success && none.standardOutput == "No node is drained\n")
+        _ = try await self.drain(["n1"], .drain(bySeconds: Self.now + 3600))
+        let text = try await self.drain([], .drain(bySeconds: nil), isDryRun: true).standardOutput
+        #expect(text.contains("n1    2027-01-15T09:00:00Z") && !text.contains("n2"), "\(text)")
     }
 }

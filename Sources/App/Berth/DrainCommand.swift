@@ -16,6 +16,7 @@ struct DrainCommand: AsyncParsableCommand {
               berth drain gpu-7 gpu-8
               berth drain -l rack=r4 --at 2026-12-03T08:00:00Z --dry-run
               berth drain -l rack=r4 --undo
+              berth drain --dry-run
 
             Exit codes: 0 success, 64 usage, 65 no such node, 69 the nodes cannot be read or changed.
             """)
@@ -33,7 +34,7 @@ struct DrainCommand: AsyncParsableCommand {
         transform: PlanCommand.seconds)
     var drainSeconds: Int64?
 
-    @Flag(help: "Print what would happen, but write nothing to the cluster.")
+    @Flag(help: "Print what would happen, but write nothing to the cluster. Without nodes, list the drained ones.")
     var dryRun = false
 
     @Flag(help: "Let the nodes take work again.")
@@ -48,7 +49,9 @@ struct DrainCommand: AsyncParsableCommand {
     private static var nowSeconds: Int64 { Int64(Date().timeIntervalSince1970) }
 
     func validate() throws {
-        guard self.nodes.isEmpty != (self.selector == nil) else {
+        let onlyLists: Bool =
+            self.dryRun && !self.undo && self.drainSeconds == nil && self.nodes.isEmpty && self.selector == nil
+        guard onlyLists || self.nodes.isEmpty != (self.selector == nil) else {
             throw ValidationError(
                 "name the nodes, or select them with -l" + (self.nodes.isEmpty ? "" : ", but not both"))
         }

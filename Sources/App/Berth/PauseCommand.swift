@@ -12,7 +12,7 @@ struct PauseCommand: AsyncParsableCommand {
             Berth still places work on free GPUs, and evicts the pods of nodes that the cloud reclaims. It does not \
             replace those nodes. The pause outlasts restarts and upgrades. See docs/guides/on-call.md.
 
-            Exit codes: 0 success, 64 usage, 69 Berth's Lease cannot be read or changed.
+            Exit codes: 0 success, 64 usage, 69 Berth's Lease cannot be read or changed, or its leader is too old.
             """)
 
     @OptionGroup var options: PauseOptions

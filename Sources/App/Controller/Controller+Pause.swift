@@ -1,14 +1,16 @@
 import ClusterReading
 import ControlLoop
 import KubernetesAPI
+import KubernetesClient
 import Synchronization
 
 /// Passes the pause from the Lease to the loop.
 extension Controller {
-    /// For `LeaseElection.onAnnotations`. Only a change waits for the actor, so a long cycle delays no renewal.
-    func pauseReader() -> @Sendable (JSONTree?) async -> Void {
+    /// Only a change waits for the actor, so a long cycle delays no renewal.
+    func followPause(through election: inout LeaseElection) {
         let known = Mutex<Bool?>(nil)
-        return { annotations in
+        election.annotations[PauseMark.readerKey] = self.options.identity
+        election.onAnnotations = { annotations in
             let isPaused: Bool = PauseMark.value(among: annotations) != nil
             if known.withLock({ exchange(&$0, with: isPaused) }) != isPaused { await self.take(isPaused: isPaused) }
         }

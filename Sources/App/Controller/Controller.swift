@@ -177,7 +177,7 @@ public actor Controller {
         let paths = self.paths
         var election = self.election
         election.onRestore = { await self.noteRestore() }
-        election.onAnnotations = self.pauseReader()
+        self.followPause(through: &election)
         await withDiscardingTaskGroup { [election] group in
             for path in paths { group.addTask { await self.follow(path) } }
             group.addTask { await self.followOtherAutoscaler() }

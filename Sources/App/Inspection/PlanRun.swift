@@ -34,6 +34,7 @@ package struct PlanRun: Sendable {
         private(set) var queueNamespace: String?
 
         /// If set, these nodes count as drained at this time, and their forecast is printed in place of the plan.
+        /// Without nodes, it is the forecast for those that are drained already.
         package var drain: (nodes: [NodeName], seconds: Int64)?
 
         /// Asks for the output of `berth queue`.

@@ -21,7 +21,7 @@ struct PublishedRecords {
 
     /// The leader's last count. Any user can create a ConfigMap with this name, so one outside the usual namespace counts
     /// only if it is the only one.
-    func freeGPUs() async -> (free: FreeGPUs, atSeconds: Int64)? {
+    func freeGPUs() async -> FreeGPUsObject? {
         let selection: ListSelection = ListSelection(
             fieldSelector: "metadata.name=\(FreeGPUsObject.name(lease: Installation.leaseName))")
         let path: ResourcePath = ResourcePath(apiVersion: "v1", plural: "configmaps")

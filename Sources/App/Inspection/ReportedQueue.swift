@@ -18,9 +18,9 @@ struct ReportedQueue {
     /// By position, then by name. Workloads without a position are last.
     private let rows: [Row]
     /// Nil if the controller has published none, or the user may not read them.
-    private let freeGPUs: (free: FreeGPUs, atSeconds: Int64)?
+    private let freeGPUs: FreeGPUsObject?
 
-    init(_ status: ReportedStatus, freeGPUs: (free: FreeGPUs, atSeconds: Int64)?) {
+    init(_ status: ReportedStatus, freeGPUs: FreeGPUsObject?) {
         let snapshot = status.report.snapshot
         let hierarchy = GroupHierarchy(snapshot.groups)
         let waiting = snapshot.pods.filter { status.node(of: $0.key) == nil && !$0.isTerminating }
@@ -56,11 +56,12 @@ struct ReportedQueue {
         }
         let nothing = "No workload waits for GPUs in namespace \(self.status.namespace)"
         let lines = self.rows.isEmpty ? [nothing] : columns.lines(indentation: 0)
-        return SafeText.lines(lines + [""] + self.freeLines + [""] + self.status.sourceLines)
+        let pause: [String] = self.freeGPUs?.isPaused == true ? [PlanReport.pauseMessage, ""] : []
+        return SafeText.lines(pause + lines + [""] + self.freeLines + [""] + self.status.sourceLines)
     }
 
     private var freeLines: [String] {
-        guard let (free, seconds) = self.freeGPUs else {
+        guard let free = self.freeGPUs?.free, let seconds = self.freeGPUs?.atSeconds else {
             return ["Free GPUs are unknown: the controller has not published them, or you may not read them."]
         }
         guard !free.models.isEmpty else { return ["The cluster has no GPUs now."] }
@@ -70,13 +71,14 @@ struct ReportedQueue {
 
     /// The document of a plan's queue. What conditions do not say is null, and `behind` has who is ahead as text.
     var json: String {
-        let warning = ReportValue.object([
-            .init("code", .string("ReportedStatus")),
-            .init("message", .string(self.status.sourceLines.joined(separator: " "))), .init("objects", .array([])),
-        ])
+        func warning(_ code: String, _ message: String) -> ReportValue {
+            .object([.init("code", .string(code)), .init("message", .string(message)), .init("objects", .array([]))])
+        }
+        var warnings: [ReportValue] = [warning("ReportedStatus", self.status.sourceLines.joined(separator: " "))]
+        if self.freeGPUs?.isPaused == true { warnings.append(warning(PlanReport.pauseCode, PlanReport.pauseMessage)) }
         return ReportValue.object([
             .init("apiVersion", .string("berth.dev/v1alpha1")), .init("kind", .string("Queue")),
-            .init("warnings", .array([warning])), .init("queue", .array(self.rows.map(self.value(of:)))),
+            .init("warnings", .array(warnings)), .init("queue", .array(self.rows.map(self.value(of:)))),
             .init("freeGPUs", self.freeGPUs?.free.value ?? .null),
             .init("freeGPUsAt", .optional(self.freeGPUs.map { UTCCalendar.text(secondsSince1970: $0.atSeconds) })),
         ]).text(lineDepth: 2) + "\n"

@@ -38,6 +38,7 @@ package struct DrainRun: Sendable {
 
     /// Changes nothing unless all nodes exist. A failed change does not stop the others.
     func respond(from client: KubernetesClient) async throws(KubernetesError) -> CommandResponse {
+        if self.names.isEmpty, self.selector == nil { return try await self.present(from: client) }
         let listed: Set<String>
         do throws(KubernetesError) {
             listed = Set(
@@ -64,6 +65,13 @@ package struct DrainRun: Sendable {
         response.standardError += SafeText.lines(warnings + errors)
         response.status = errors.isEmpty ? .success : .unavailable
         return response
+    }
+
+    /// The forecast for the nodes that are drained now.
+    private func present(from client: KubernetesClient) async throws(KubernetesError) -> CommandResponse {
+        var request: PlanRun.Request = PlanRun.Request(atSeconds: self.atSeconds)
+        request.drain = ([], NodeDeparture.whenFree)
+        return try await LivePlan(run: PlanRun(request: request)).respond(from: client)
     }
 
     private func outcome(for nodes: [String], _ client: KubernetesClient) async -> CommandResponse {

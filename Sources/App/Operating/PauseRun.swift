@@ -49,7 +49,18 @@ package struct PauseRun: Sendable {
             ]
             warnings = ["warning: the pods of reclaimed nodes are still evicted, and those nodes are not replaced"]
         }
-        if await !self.isRenewed(lease, client) {
+        let renewed: JSONTree? = await self.renewal(of: lease, client)
+        if self.pauses, let renewed,
+            renewed["metadata"]?["annotations"]?[PauseMark.readerKey] != renewed["spec"]?["holderIdentity"]
+        {
+            return .failed(
+                .unavailable,
+                [
+                    "error: Berth is not paused, because its leader is from an earlier release that ignores a pause",
+                    "The pause begins with the upgrade. To withdraw it, run berth resume.",
+                ])
+        }
+        if renewed == nil {
             warnings.append(
                 "warning: no leader has confirmed this; the next one reads it before it acts. Run berth check")
         }
@@ -67,13 +78,15 @@ package struct PauseRun: Sendable {
         return JSONTree(try await client.patch(path, .merge, patch).root)
     }
 
-    /// A replica renews only the version that it has read, so a renewal shows that the leader knows the mark.
-    private func isRenewed(_ lease: JSONTree, _ client: KubernetesClient) async -> Bool {
+    /// The lease after its next renewal; nil if none comes. A replica renews only the version that it has read.
+    private func renewal(of lease: JSONTree, _ client: KubernetesClient) async -> JSONTree? {
         for _ in 0..<Self.lookLimit {
             await self.wait()
-            guard let spec = try? await client.existing(PauseMark.lease(in: self.namespace))?["spec"] else { continue }
-            if spec != lease["spec"], spec["holderIdentity"]?.string?.isEmpty == false { return true }
+            guard let later = try? await client.existing(PauseMark.lease(in: self.namespace)) else { continue }
+            if later["spec"] != lease["spec"], later["spec"]?["holderIdentity"]?.string?.isEmpty == false {
+                return later
+            }
         }
-        return false
+        return nil
     }
 }

@@ -32,8 +32,12 @@ extension PlanReport {
     }
 
     /// The output of `berth drain`.
+    ///
+    /// - Parameter names: Empty for all drained nodes.
     package func drainText(of names: [NodeName]) -> String {
-        SafeText.lines(self.drainLines(of: names.compactMap(self.node), indentation: 0))
+        let nodes: [NodeState] =
+            names.isEmpty ? self.snapshot.nodes.filter { $0.drainSeconds != nil } : names.compactMap(self.node)
+        return SafeText.lines(nodes.isEmpty ? ["No node is drained"] : self.drainLines(of: nodes, indentation: 0))
     }
 
     func drainLines(of nodes: [NodeState], indentation: Int = 2) -> [String] {

@@ -107,7 +107,8 @@ extension ReasonText {
             if let node = self.snapshot.nodeIndex(of: like), self.snapshot.nodes[node].slice != nil {
                 return "add TPU slices like that of \(like), with \(AmountText.count(count, "host")) in all"
             }
-            return "add \(AmountText.count(count, "empty node")) like \(like)"
+            return (self.isBuyingPaused ? "let Berth buy nodes again with berth resume, or " : "")
+                + "add \(AmountText.count(count, "empty node")) like \(like)"
         case .widenTopology(let axis?):
             return
                 "relax the required topology to \(self.snapshot.topology.name(of: axis)): the gang fits at that level"

@@ -46,6 +46,8 @@ struct ReasonText: Sendable {
     private(set) var evictionMessages: [PodKey: (fix: Fix, message: String)] = [:]
     /// Whether an operator has paused Berth.
     var isPaused: Bool = false
+    /// Whether Berth has pools, and is paused.
+    var isBuyingPaused: Bool = false
 
     /// - Parameter pending: The pods for which messages will be needed.
     init(snapshot: ClusterSnapshot, pending: [PendingPod] = [], reservations: [Reservation] = []) {

@@ -6,6 +6,8 @@ package import KubernetesClient
 package enum PauseMark {
     /// Its value is the time at which the pause began.
     package static let key: String = "berth.dev/paused"
+    /// Its value is the identity of the latest leader that reads the mark. Leaders of earlier releases do not.
+    package static let readerKey: String = "berth.dev/reads-pause"
 
     package static func lease(in namespace: String) -> ResourcePath {
         ResourcePath(

@@ -76,6 +76,8 @@ public struct LeaseElection: Sendable {
     /// Called with the lease's annotations each time it has been read, before it is acquired or renewed. The renewal
     /// waits for the call.
     package var onAnnotations: (@Sendable (JSONTree?) async -> Void)?
+    /// The annotations that each renewal writes.
+    package var annotations: [String: String] = [:]
 
     public init(
         _ client: KubernetesClient, _ configuration: Configuration, fence: LeadershipFence = LeadershipFence(),
@@ -253,6 +255,7 @@ public struct LeaseElection: Sendable {
         }
         lease[path: ["spec", "renewTime"]] = stamp
         lease[path: ["spec", "leaseDurationSeconds"]] = self.seconds
+        for (key, value) in self.annotations { lease[path: ["metadata", "annotations", key]] = .string(value) }
         self.leaveWord(in: &lease)
         let written = lease
         return try await self.written { () async throws(KubernetesError) in

@@ -9,7 +9,7 @@ struct StoredActivity {
     fileprivate var entries: [ActivityLog.Entry]?
     /// By namespace. Empty for a copy that an earlier leader may have written.
     fileprivate var copies: [String: [ActivityLog.Entry]] = [:]
-    fileprivate var freeGPUs: (free: FreeGPUs, atSeconds: Int64)?
+    fileprivate var freeGPUs: FreeGPUsObject?
     /// By ConfigMap: the earliest time of the next write or, after a failure, of the next call.
     fileprivate var nextMillis: [String: Int64] = [:]
     fileprivate var failing: Set<String> = []
@@ -97,7 +97,9 @@ extension Controller {
         {
             self.activity.stored.entries? = entries
         }
-        let stops: [String: [ActivityLog.Entry]] = self.activity.log.stopsByNamespace
+        let stops: [String: [ActivityLog.Entry]] = self.activity.log.stopsByNamespace(since: {
+            self.namespace(named: $0)?.value["metadata"]?["creationTimestamp"]?.string.flatMap(RFC3339.seconds)
+        })
         for namespace in Set(stops.keys).union(self.activity.stored.copies.keys).sorted()
         where stops[namespace] != self.activity.stored.copies[namespace] {
             var copy: RecordObject = RecordObject(
@@ -122,18 +124,22 @@ extension Controller {
 
     /// The owner of the copies, so that Kubernetes deletes them with Berth's namespace.
     private var ownNamespace: JSONTree? {
-        let key: ManifestObject.Key = ManifestObject.Key(namespace: "", name: self.options.leaseNamespace)
-        guard let namespace = self.cache.object(ResourcePath(apiVersion: "v1", plural: "namespaces"), key) else {
-            return nil
+        self.namespace(named: self.options.leaseNamespace).map {
+            ["apiVersion": "v1", "kind": "Namespace", "name": .string($0.key.name), "uid": .string($0.uid)]
         }
-        return ["apiVersion": "v1", "kind": "Namespace", "name": .string(key.name), "uid": .string(namespace.uid)]
+    }
+
+    private func namespace(named name: String) -> ManifestObject? {
+        self.cache.object(
+            ResourcePath(apiVersion: "v1", plural: "namespaces"), ManifestObject.Key(namespace: "", name: name))
     }
 
     private func storeFreeGPUs() async {
         let now: Int64 = Timestamp.seconds
         // A count from failing watches must not look current.
         guard let free = self.meter.freeGPUs, !self.loop.read({ $0.isBlind }) else { return }
-        if let last = self.activity.stored.freeGPUs, last.free == free,
+        let next: FreeGPUsObject = FreeGPUsObject(free: free, isPaused: self.loop.read { $0.isPaused }, atSeconds: now)
+        if let last = self.activity.stored.freeGPUs, last.free == free, last.isPaused == next.isPaused,
             now < last.atSeconds + FreeGPUsObject.renewalSeconds
         {
             return
@@ -141,11 +147,9 @@ extension Controller {
         let object: RecordObject = RecordObject(
             namespace: self.options.leaseNamespace, name: FreeGPUsObject.name(lease: self.options.leaseName),
             label: nil, access: .apply)
-        let (data, client) = (
-            FreeGPUsObject.data(of: free, atSeconds: now), self.client.fenced(by: self.election.fence)
-        )
+        let (data, client) = (next.data, self.client.fenced(by: self.election.fence))
         if await self.attempt(on: object, writing: 0, { try await object.write(data, replacing: nil, with: client) }) {
-            self.activity.stored.freeGPUs = (free, now)
+            self.activity.stored.freeGPUs = next
         }
     }
 

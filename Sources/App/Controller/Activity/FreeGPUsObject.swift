@@ -2,23 +2,32 @@ package import KubernetesAPI
 package import PlanReport
 import Primitives
 
-/// Converts `FreeGPUs` to and from a ConfigMap beside the Lease, which every user may read.
-package enum FreeGPUsObject {
+/// The ConfigMap beside the Lease that every user may read: the free GPUs, and whether Berth is paused.
+package struct FreeGPUsObject: Sendable {
+    package let free: FreeGPUs
+    package let isPaused: Bool
+    package let atSeconds: Int64
+
     /// The leader writes the object at least this often, so that a reader can tell an outdated one.
     package static let renewalSeconds: Int64 = 300
 
     package static func name(lease: String) -> String { "\(lease)-gpus" }
 
-    package static func data(of free: FreeGPUs, atSeconds now: Int64) -> JSONTree {
-        ["time": .string(UTCCalendar.text(secondsSince1970: now)), "models": .string(free.value.text(lineDepth: 1))]
+    var data: JSONTree {
+        [
+            "time": .string(UTCCalendar.text(secondsSince1970: self.atSeconds)),
+            "models": .string(self.free.value.text(lineDepth: 1)), "paused": .string("\(self.isPaused)"),
+        ]
     }
 
     /// Nil if the object is unreadable.
-    package static func read(_ object: JSONValue) -> (free: FreeGPUs, atSeconds: Int64)? {
+    package static func read(_ object: JSONValue) -> FreeGPUsObject? {
         guard let time = object["data"]?["time"]?.string.flatMap(RFC3339.seconds),
             let models = object["data"]?["models"]?.string.flatMap(JSONTree.init(parsing:))
         else { return nil }
-        return (FreeGPUs(models.elements.compactMap(Self.model)), time)
+        return FreeGPUsObject(
+            free: FreeGPUs(models.elements.compactMap(Self.model)),
+            isPaused: object["data"]?["paused"]?.string == "true", atSeconds: time)
     }
 
     private static func model(_ json: JSONTree) -> FreeGPUs.Model? {

@@ -69,7 +69,7 @@ extension PlanReport {
             let helped: [PendingPod] = published.plan.pending.filter {
                 $0.reason.isForLackOfNodes || [.aboveGuarantee, .pinnedNodeUnavailable].contains($0.reason)
             }
-            self.notePause(to: helped.map(\.pod))
+            self.notePause(to: helped.map(\.pod), hasPools: !settings.pools.isEmpty)
         }
         self.warnings += self.drainWarnings
     }

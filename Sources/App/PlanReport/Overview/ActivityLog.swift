@@ -148,6 +148,16 @@ package struct ActivityLog: Sendable {
         Dictionary(grouping: self.entries.filter { $0.stop != nil }) { $0.stop?.namespace ?? "" }
     }
 
+    /// Leaves out the stops in an earlier namespace of the same name, which may have been another team's.
+    ///
+    /// - Parameter creation: When a namespace was created, in seconds since 1970; nil if that is unknown.
+    package func stopsByNamespace(since creation: (String) -> Int64?) -> [String: [Entry]] {
+        self.stopsByNamespace.reduce(into: [:]) { kept, stops in
+            let first: Int64 = creation(stops.key) ?? .min
+            if case let own = stops.value.filter({ $0.atSeconds >= first }), !own.isEmpty { kept[stops.key] = own }
+        }
+    }
+
     private mutating func replace(by entries: [Entry]) {
         let before: [Entry] = self.entries
         self.entries = entries.sorted { $0.atSeconds < $1.atSeconds }
