@@ -79,6 +79,7 @@ struct EmptyMachines: Sendable {
             // A newer machine may have been bought for the pod. So no pod can cause one purchase after another.
             let expensive: [EmptyMachine] = suitable.filter {
                 !Self.isAffordable($0.price, beside: own) && $0.orderSeconds < view.creationSeconds(of: pod)
+                    && !$0.stays(besidePriority: pod.priority)
             }
             guard !expensive.isEmpty else { continue }
             self.avoided[pod.key] = expensive.map(\.node.name)
@@ -185,16 +186,23 @@ private struct EmptyMachine {
     let price: Int64
     /// When it was ordered, in seconds since 1970.
     let orderSeconds: Int64
+    /// The highest priority of the pods that are nominated to it.
+    let nomineePriority: Int32?
+
+    /// Whether a nominee keeps the machine anyway. One that a pod of this priority can displace does not.
+    func stays(besidePriority priority: Int32) -> Bool { self.nomineePriority.map { $0 >= priority } ?? false }
 }
 
 extension ClusterView {
     /// A node with a longer delay before its scale-down counts as staying.
     private static let longestIdleMillis: Int64 = 86_400_000
 
-    /// The empty bought nodes that nothing keeps: cheapest first, then by name.
+    /// The empty bought nodes that nothing but nominations keeps: cheapest first, then by name.
     fileprivate func machinesToGiveUp(among unused: Set<NodeName>, _ facts: DecidedFacts) -> [EmptyMachine] {
         lazy var held: Set<NodeName> = Set(facts.standIns.values.compactMap(\.nominatedNode))
-            .union(facts.nominations.values).union(facts.boughtNodes.values)
+            .union(facts.boughtNodes.values)
+        lazy var nomineePriorities: [NodeName: Int32] = Dictionary(
+            facts.nominations.map { ($1, self.pods[$0]?.state.priority ?? .max) }, uniquingKeysWith: max)
         var machines: [EmptyMachine] = []
         for node in unused.compactMap({ self.nodes[$0] }) {
             guard let launch = node.machine.flatMap(self.launches.token).flatMap({ self.launches[$0] }),
@@ -206,7 +214,7 @@ extension ClusterView {
             machines.append(
                 EmptyMachine(
                     node: node, pool: launch.claim.pool, price: self.price(of: launch.claim),
-                    orderSeconds: launch.claim.sinceMillis / 1000))
+                    orderSeconds: launch.claim.sinceMillis / 1000, nomineePriority: nomineePriorities[node.name]))
         }
         machines.sort { ($0.price, $0.node.name) < ($1.price, $1.node.name) }
         guard !machines.isEmpty,
@@ -215,7 +223,9 @@ extension ClusterView {
         // The most expensive nodes are scaled down first, so the cheapest stay as a pool's minimum or warm nodes.
         let closed: Set<NodeName> = self.closedNodes()
         let staying: [NodeName] = self.poolsWithoutLeaving.flatMap { pool in
-            let open: [NodeName] = machines.filter { $0.pool == pool.name }.map(\.node.name).filter {
+            let open: [NodeName] = machines.filter { $0.pool == pool.name && $0.nomineePriority == nil }.map(
+                \.node.name
+            ).filter {
                 !closed.contains($0)
             }
             return open.prefix(max(0, pool.warmNodes, pool.minNodes - (pool.nodeCount - open.count)))

@@ -31,7 +31,7 @@ package struct Placer: Sendable {
     private var admittedGroups = AdmittedGroups()
     /// The nodes that the last plan assigned or reserved.
     private var plannedNodes: [PodKey: NodeName] = [:]
-    /// How many plans have withdrawn places or reservations since the last change other than a nomination.
+    /// How many plans have withdrawn places or reservations since the last change of more than pending pods.
     private var revisionCount = 0
     /// How many workloads all plans so far have tried.
     package private(set) var trialCount = 0
@@ -64,7 +64,7 @@ package struct Placer: Sendable {
     /// - Complexity: O(*k* log *n*) for *k* changes. Adding or removing a node renumbers the others.
     package mutating func take(_ snapshot: @autoclosure () -> ClusterSnapshot, after changes: SnapshotChanges?) {
         let changes = changes ?? self.allChanges(to: snapshot())
-        if self.revisionCount > 0, !self.areOnlyNominations(changes) { self.allowRevisions() }
+        if self.revisionCount > 0, !self.changeOnlyPendingPods(changes) { self.allowRevisions() }
         var facts = changes
         (facts.pods, facts.removedPods) = ([], [])
         (facts.groups, facts.changedGroups, facts.removedGroups) = (nil, [], [])
@@ -86,15 +86,14 @@ package struct Placer: Sendable {
         self.revisionCount = 0
     }
 
-    /// Whether nothing has changed but the nominated nodes of pending pods. Most follow from the placer's plans.
-    private func areOnlyNominations(_ changes: SnapshotChanges) -> Bool {
+    /// Whether nothing has changed but pods that stay pending. Most such changes follow from the placer's plans, as
+    /// nominations and the avoided nodes do.
+    private func changeOnlyPendingPods(_ changes: SnapshotChanges) -> Bool {
         var others: SnapshotChanges = changes
         others.pods = []
         return others.isEmpty
-            && changes.pods.allSatisfy { new in
-                var old: PodState? = self.directory[unbound: new.key]
-                old?.nominatedNode = new.nominatedNode
-                return new.schedulingPhase == .pending && old == new
+            && changes.pods.allSatisfy {
+                $0.schedulingPhase == .pending && self.directory[unbound: $0.key]?.schedulingPhase == .pending
             }
     }
 
