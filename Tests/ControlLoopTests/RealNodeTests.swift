@@ -394,6 +394,14 @@ struct RealNodeTests {
             .observed(ObservedCluster(pods: pods, groups: [group], topology: topology, pools: [pool])))
         #expect(world.briefs == ["record t-1 2 in a launching []"])
         world.write()
+        var unanswered = world
+        unanswered.apply(
+            .nodeChanged(
+                Self.node("m1") {
+                    $0.labels.merge(["rack": "r1", "node.kubernetes.io/instance-type": "box-8"]) { $1 }
+                    ($0.topologyPath, $0.creationSeconds) = (["r1"], 1_000_100)
+                }))
+        #expect(Self.purchases(unanswered) == [], "a node that comes before the answer shows the rack too")
         world.launch(.launched([MachineID("m1"), MachineID("m2")]))
         world.write()
         var sameRack = world

@@ -61,7 +61,7 @@ struct FutureCluster {
                 nodes[name] = node
                 self.tokens[name] = launch.claim.token
             }
-            Self.shareDomains(launch.claim, &nodes, view)
+            Self.shareDomains(launch.claim, early: present, &nodes, view)
         }
         let moving = view.interrupted.movingGangs.union([gang].compactMap(\.self))
         // The nodes of a replacement are kept for the pods that it was bought for.
@@ -129,15 +129,20 @@ struct FutureCluster {
 
     /// If the pool launches machines into one topology domain, gives the launch's expected nodes the domain of a node
     /// that has already joined.
+    ///
+    /// - Parameter early: The nodes that have registered before the provider has named the machines.
     private static func shareDomains(
-        _ claim: LaunchClaim, _ nodes: inout [NodeName: NodeState], _ view: ClusterView
+        _ claim: LaunchClaim, early: [NodeName], _ nodes: inout [NodeName: NodeState], _ view: ClusterView
     ) {
         guard let pool = view.templates.pool(named: claim.pool),
             pool.launchLevel != nil || pool.launchSharesNVLink
         else { return }
-        let joined = claim.machines.compactMap { view.cluster.node(of: $0.id) }.sorted { $0.name < $1.name }
+        let named: [NodeState] = claim.machines.compactMap { view.cluster.node(of: $0.id) }
+        let joined: [NodeState] = (named + early.compactMap { view.nodes[$0] }).sorted { $0.name < $1.name }
         guard !joined.isEmpty else { return }
-        let names = joined.map(\.name) + claim.machines.indices.map { NodeName("(launch \(claim.token) \($0))") }
+        let names =
+            joined.map(\.name)
+            + (0..<max(claim.count, claim.machines.count)).map { NodeName("(launch \(claim.token) \($0))") }
         for name in names {
             guard var node = nodes[name] else { continue }
             for level in node.topologyPath.indices where level <= pool.launchLevel ?? -1 {
