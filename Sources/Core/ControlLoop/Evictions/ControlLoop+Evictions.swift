@@ -55,7 +55,7 @@ extension ControlLoop {
             switch step {
             case .assume(let pod, let reason): self.decisions.assumeEviction(of: pod.state.key, because: reason)
             case .notify(let pod, let reason, let time, let stopsService):
-                guard let node = pod.state.node else { continue }
+                guard let node = pod.state.node, pod.standInOwner == nil else { continue }
                 var mark = CheckpointMark(node: node, byMillis: self.configuration.wallTime(at: time).millis)
                 mark.eviction = reason
                 mark.isForDrain = self.isDrain(behind: reason)

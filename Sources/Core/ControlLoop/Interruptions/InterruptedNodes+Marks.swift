@@ -50,6 +50,7 @@ extension InterruptedNodes {
         var commands: [Command] = []
         for pod in affected + groups.flatMap(view.cluster.members)
         where pod.state.node != nil && !pod.state.isTerminating && !pod.state.isDaemonOrStaticPod {
+            guard pod.standInOwner == nil else { continue }
             let ofGang = view.gangs.gang(of: pod.state).flatMap { marks[$0] }?.first {
                 pod.state.creationSeconds <= $0.until
             }?.mark
