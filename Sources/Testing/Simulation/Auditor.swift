@@ -106,7 +106,7 @@ struct Auditor {
     /// resources that the new pod requests are checked. Other resources may be overcommitted by pods that were pinned
     /// to an earlier node with the same name. The simulated kube-scheduler binds every released pod that fits. So a pod
     /// that is still unbound after `leavingMillis` is stuck, and no longer counts. A single pod that does not fit is
-    /// stuck after `pinMillis`, and so is any pod that is larger than the node.
+    /// stuck after `pinMillis`, and so is any pod that is larger than the node or no longer selects it.
     mutating func checkRoom(for newcomer: Assignment, _ store: SimulatedStore, atMillis now: Int64) {
         self.placedMillis[newcomer.pod] = now
         guard now > self.forgiveUntilMillis, let requests = store.pods[newcomer.pod]?.state.requests else { return }
@@ -117,7 +117,9 @@ struct Auditor {
         for pod in store.pods.values where pod.state.node == name { free.subtract(pod.state.requests) }
         let ours = store.pods.values.filter { pod in
             let limit: ResourceAmounts = pod.state.group == nil ? free : whole
-            let fits = pod.state.requests.entries.allSatisfy { $0.amount <= limit[$0.name] }
+            let fits =
+                pod.state.requests.entries.allSatisfy { $0.amount <= limit[$0.name] }
+                && store.nodes[name].map(pod.state.constraints.selects) != false
             let heldSince = now - (fits ? times.leavingMillis : times.pinMillis)
             let isHeld = self.placedMillis[pod.key] ?? now > heldSince
             return pod.isPlacedByBerth && (pod.state.node ?? (isHeld ? pod.observed.pinnedNode : nil)) == name
