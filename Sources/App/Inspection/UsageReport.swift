@@ -43,7 +43,9 @@ struct UsageReport {
 
     /// - Parameter hours: The part of the period that has samples.
     func periodText(hours: Double) -> String {
-        self.period.month.map { "in \($0)" } ?? "in the last \(NumberText.duration(hours * 3600))"
+        guard let month = self.period.month else { return "in the last \(NumberText.duration(hours * 3600))" }
+        let length: String = NumberText.duration(Double(self.period.hours) * 3600)
+        return self.period.isPast ? "in \(month)" : "in the first \(length) of \(month)"
     }
 
     var table: String {

@@ -99,9 +99,10 @@ package struct UsageRun {
         return .failed(
             .badInput,
             [
-                "error: \(url): found no DCGM_FI_DEV_GPU_UTIL\(selected) in \(period), expected the metrics of "
-                    + "NVIDIA's dcgm-exporter or of Berth's controller",
-                "If Prometheus scrapes either today, it has no samples of that period. A month ends at its last full hour",
+                "error: \(url): found neither Berth's berth_team_usd_total nor dcgm-exporter's DCGM_FI_DEV_GPU_UTIL"
+                    + "\(selected) in \(period)",
+                "Prometheus did not scrape them then, or its retention is shorter. "
+                    + "The current month ends at its last full hour",
             ])
     }
 

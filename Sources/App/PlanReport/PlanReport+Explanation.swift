@@ -131,7 +131,8 @@ extension PlanReport {
         {
             lines += ["", style.good("Fix"), "  \(advice)"]
         } else if self.needsOnlyToWait(pending) {
-            lines += ["", "Nothing to do: it starts when its turn comes"]
+            let sooner: String = ", or on a new node after berth resume"
+            lines += ["", "Nothing to do: it starts when its turn comes" + (self.reasons.isBuyingPaused ? sooner : "")]
         } else if let fix = pending.fix {
             lines += ["", "\(style.good("Fix")) (\(fix.kindName))"]
             lines.append("  \(self.reasons.fixMessage(pending) ?? "")")
