@@ -94,9 +94,13 @@ extension Auditor {
     /// The pods that rightly wait beside free capacity, with the nodes that each may still use: Berth could not stop them
     /// again, and elsewhere their workload does not fit in their team's guarantee beside its running services and firm work.
     /// The leader must also report that reason, because such a pod may use the GPUs that are guaranteed to no team.
-    func podsThatMayNotBorrow(in cluster: ObservedCluster, _ world: ChaosWorld) -> [PodKey: [NodeName]] {
+    ///
+    /// - Parameter reason: The one that the leader must report.
+    func podsThatMayNotBorrow(
+        in cluster: ObservedCluster, reportedAs reason: ReasonCode = .aboveGuarantee, _ world: ChaosWorld
+    ) -> [PodKey: [NodeName]] {
         let pending: [PendingPod] = world.replicas.first(where: \.loop.isLeader)?.loop.published?.plan.pending ?? []
-        let reported: Set<PodKey> = Set(pending.filter { $0.reason == .aboveGuarantee }.map(\.pod))
+        let reported: Set<PodKey> = Set(pending.filter { $0.reason == reason }.map(\.pod))
         let teams = Dictionary(grouping: cluster.pods.map(\.state)) { $0.labels[SimulatedWorkload.teamLabel] }
         let shares: TeamShares = world.teamShares
         var refused: [PodKey: [NodeName]] = [:]

@@ -240,8 +240,12 @@ struct Auditor {
             if let workload = plan.setAside.first {
                 return "the verifier refuses the last plan: \(workload.violations)"
             }
+            // A pod that may use only some models is told that it lacks GPUs, if it fits on no node at all.
+            let confined: [PodKey: [NodeName]] =
+                world.hasModels ? self.podsThatMayNotBorrow(in: cluster, reportedAs: .insufficientGPUs, world) : [:]
             let open = plan.preemptions.first { preemption in
                 !self.needsGuaranteedVictims(preemption, world)
+                    && preemption.reservations.allSatisfy { confined[$0.pod]?.contains($0.node) ?? true }
                     && !preemption.reservations.contains { reservation in
                         world.replicas.contains { $0.loop.hasGivenUpEvicting(for: reservation.pod) }
                     }
