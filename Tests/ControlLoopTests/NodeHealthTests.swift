@@ -54,6 +54,19 @@ struct NodeHealthTests {
         #expect(names.allSatisfy { world.node($0)?.faultRisk == .usual })
     }
 
+    @Test("when an agent is no longer doubted, the fault of a starting node counts again too")
+    func doubtEndsDuringStart() {
+        var new = Self.node("new", .fault)
+        new.creationSeconds = 1_000_000
+        var bare = new
+        (bare.devicePools, bare.unreportedDevices) = ([], .nvidiaGPU)
+        var world = Self.world(["a", "b", "c", "d"].map { Self.node($0, .fault) } + [bare])
+        world.apply(.nodeChanged(new))
+        #expect(world.node("new")?.health.state == .degraded)
+        world.apply(.nodeChanged(Self.node("a")))
+        #expect(world.node("new")?.health.state == .faulty)
+    }
+
     @Test("maintenance closes any number of nodes")
     func maintenance() {
         let world = Self.world(["a", "b", "c", "d"].map { Self.node($0, .maintenance) }, pods: [Self.pod("p")])

@@ -155,7 +155,8 @@ struct HealthTracker: Sendable {
         var stale: Set<NodeName> = []
         let doubted = Set(self.nodesBySignal.filter { $0.value.count > self.limit }.keys)
         for signal in doubted.symmetricDifference(self.doubted) {
-            stale.formUnion(self.nodesBySignal[signal] ?? [])
+            // A starting node does not count for its signal, but its report is doubted with the others.
+            stale.formUnion(self.unhealthyNodes.union(self.nodesBySignal[signal] ?? []))
             guard doubted.contains(signal) else {
                 for node in self.nodesBySignal[signal] ?? [] {
                     self.recovering[node] = (signal, now + Outage.recoveryMillis)
