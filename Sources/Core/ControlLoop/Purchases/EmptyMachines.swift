@@ -1,4 +1,5 @@
 import CapacityPlanner
+import SchedulingCycle
 import SchedulingModel
 
 /// Keeps waiting pods off the empty bought machines that cost much more than the machine Berth would buy for them.
@@ -62,9 +63,10 @@ struct EmptyMachines: Sendable {
         let offerings: [NodeOffering] = view.templates.pools
             .blocking(view.launches.backoff.blocked(atSeconds: view.now.seconds)).flatMap(\.offerings)
             .filter { !$0.isBlocked }.sorted { $0.pricePerHourMicroUSD < $1.pricePerHourMicroUSD }
+        let contested: [EmptyMachine] = machines.filter { !$0.keepsNominees(beside: pods, view) }
         for (demand, equals) in Dictionary(grouping: pods, by: PodDemand.init) {
             let example: PodState = demand.podAlone
-            guard case let suitable = machines.filter({ $0.node.runs(example) }), !suitable.isEmpty,
+            guard case let suitable = contested.filter({ $0.node.runs(example) }), !suitable.isEmpty,
                 let cheapest = offerings.first(where: { $0.runs(example) })
             else { continue }
             self.avoid(suitable, for: equals, leastPrice: cheapest.pricePerHourMicroUSD, view)
@@ -79,7 +81,7 @@ struct EmptyMachines: Sendable {
             // A newer machine may have been bought for the pod. So no pod can cause one purchase after another.
             let expensive: [EmptyMachine] = suitable.filter {
                 !Self.isAffordable($0.price, beside: own) && $0.orderSeconds < view.creationSeconds(of: pod)
-                    && !$0.stays(besidePriority: pod.priority)
+                    && ($0.nominees.isEmpty || $0.mayLoseNominees(to: pod, view))
             }
             guard !expensive.isEmpty else { continue }
             self.avoided[pod.key] = expensive.map(\.node.name)
@@ -186,11 +188,29 @@ private struct EmptyMachine {
     let price: Int64
     /// When it was ordered, in seconds since 1970.
     let orderSeconds: Int64
-    /// The highest priority of the pods that are nominated to it.
-    let nomineePriority: Int32?
+    /// The pods that are nominated to it. They keep it anyway, unless other pods displace them.
+    let nominees: [PodState]
 
-    /// Whether a nominee keeps the machine anyway. One that a pod of this priority can displace does not.
-    func stays(besidePriority priority: Int32) -> Bool { self.nomineePriority.map { $0 >= priority } ?? false }
+    /// Whether the pod may go before all nominees: by its priority, or by its team's guarantee.
+    func mayLoseNominees(to pod: PodState, _ view: ClusterView) -> Bool {
+        let policy: QueuePolicy = view.configuration.planner.queue
+        return self.nominees.allSatisfy { $0.priority < pod.priority }
+            || policy.guarantees[policy.owner(of: pod)] != nil
+    }
+
+    /// Whether it has nominees, and room for them beside all waiting pods that may go first.
+    func keepsNominees(beside waiting: [PodState], _ view: ClusterView) -> Bool {
+        guard !self.nominees.isEmpty else { return false }
+        var wanted: ResourceAmounts = self.nominees.reduce(into: ResourceAmounts()) { $0.add($1.requests) }
+        for pod in waiting where self.mayLoseNominees(to: pod, view) && self.node.runs(pod) {
+            wanted.add(pod.requests)
+            // Claimed devices are not among the requests.
+            if pod.claimsDevices || wanted.entries.contains(where: { $0.amount > self.node.allocatable[$0.name] }) {
+                return false
+            }
+        }
+        return true
+    }
 }
 
 extension ClusterView {
@@ -201,8 +221,9 @@ extension ClusterView {
     fileprivate func machinesToGiveUp(among unused: Set<NodeName>, _ facts: DecidedFacts) -> [EmptyMachine] {
         lazy var held: Set<NodeName> = Set(facts.standIns.values.compactMap(\.nominatedNode))
             .union(facts.boughtNodes.values)
-        lazy var nomineePriorities: [NodeName: Int32] = Dictionary(
-            facts.nominations.map { ($1, self.pods[$0]?.state.priority ?? .max) }, uniquingKeysWith: max)
+        lazy var nominees: [NodeName: [PodState]] = facts.nominations.reduce(into: [:]) { nominees, nomination in
+            if let pod = self.pods[nomination.key] { nominees[nomination.value, default: []].append(pod.state) }
+        }
         var machines: [EmptyMachine] = []
         for node in unused.compactMap({ self.nodes[$0] }) {
             guard let launch = node.machine.flatMap(self.launches.token).flatMap({ self.launches[$0] }),
@@ -214,7 +235,7 @@ extension ClusterView {
             machines.append(
                 EmptyMachine(
                     node: node, pool: launch.claim.pool, price: self.price(of: launch.claim),
-                    orderSeconds: launch.claim.sinceMillis / 1000, nomineePriority: nomineePriorities[node.name]))
+                    orderSeconds: launch.claim.sinceMillis / 1000, nominees: nominees[node.name] ?? []))
         }
         machines.sort { ($0.price, $0.node.name) < ($1.price, $1.node.name) }
         guard !machines.isEmpty,
@@ -223,12 +244,10 @@ extension ClusterView {
         // The most expensive nodes are scaled down first, so the cheapest stay as a pool's minimum or warm nodes.
         let closed: Set<NodeName> = self.closedNodes()
         let staying: [NodeName] = self.poolsWithoutLeaving.flatMap { pool in
-            let open: [NodeName] = machines.filter { $0.pool == pool.name && $0.nomineePriority == nil }.map(
-                \.node.name
-            ).filter {
-                !closed.contains($0)
+            let open: [EmptyMachine] = machines.filter {
+                $0.pool == pool.name && $0.nominees.isEmpty && !closed.contains($0.node.name)
             }
-            return open.prefix(max(0, pool.warmNodes, pool.minNodes - (pool.nodeCount - open.count)))
+            return open.prefix(max(0, pool.warmNodes, pool.minNodes - (pool.nodeCount - open.count))).map(\.node.name)
         }
         return machines.filter { !staying.contains($0.node.name) }
     }
