@@ -394,17 +394,23 @@ struct RealNodeTests {
             .observed(ObservedCluster(pods: pods, groups: [group], topology: topology, pools: [pool])))
         #expect(world.briefs == ["record t-1 2 in a launching []"])
         world.write()
-        var unanswered = world
-        unanswered.apply(
-            .nodeChanged(
-                Self.node("m1") {
-                    $0.labels.merge(["rack": "r1", "node.kubernetes.io/instance-type": "box-8"]) { $1 }
-                    ($0.topologyPath, $0.creationSeconds) = (["r1"], 1_000_100)
-                }))
-        #expect(Self.purchases(unanswered) == [], "a node that comes before the answer shows the rack too")
+        for rack in ["r1", nil] {
+            var unanswered = world
+            unanswered.apply(
+                .nodeChanged(
+                    Self.node("m1") {
+                        $0.labels["node.kubernetes.io/instance-type"] = "box-8"
+                        $0.labels["rack"] = rack
+                        ($0.topologyPath, $0.creationSeconds) = ([rack], 1_000_100)
+                    }))
+            #expect(Self.purchases(unanswered) == [], "a node before the answer, with the rack \(rack ?? "unknown")")
+        }
         world.launch(.launched([MachineID("m1"), MachineID("m2")]))
         world.write()
-        var sameRack = world
+        var (sameRack, unlabelled) = (world, world)
+        unlabelled.apply(.nodeChanged(Self.node("m1") { $0.topologyPath = [nil] }))
+        unlabelled.write()
+        #expect(Self.purchases(unlabelled) == [], "its rack may still come")
         func join(_ name: String, rack: String, _ world: inout CapacityWorld) {
             world.apply(
                 .nodeChanged(

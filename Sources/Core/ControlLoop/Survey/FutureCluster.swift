@@ -145,8 +145,13 @@ struct FutureCluster {
             + (0..<max(claim.count, claim.machines.count)).map { NodeName("(launch \(claim.token) \($0))") }
         for name in names {
             guard var node = nodes[name] else { continue }
+            // An early node may still lack its labels.
+            let expected: NodeState? =
+                early.contains(name) ? pool.expectedNode(claim.offering, as: name, launch: claim.token) : nil
             for level in node.topologyPath.indices where level <= pool.launchLevel ?? -1 {
-                let known = joined.lazy.compactMap { $0.domainName(atLevel: level) }.first
+                let known: String? =
+                    joined.lazy.compactMap { $0.domainName(atLevel: level) }.first
+                    ?? expected?.domainName(atLevel: level)
                 if let known, view.nodes[name]?.domainName(atLevel: level) == nil { node.topologyPath[level] = known }
             }
             if pool.launchSharesNVLink, view.nodes[name]?.nvlinkDomain == nil,
