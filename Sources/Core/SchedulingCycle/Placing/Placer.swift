@@ -31,7 +31,7 @@ package struct Placer: Sendable {
     private var admittedGroups = AdmittedGroups()
     /// The nodes that the last plan assigned or reserved.
     private var plannedNodes: [PodKey: NodeName] = [:]
-    /// How many plans have withdrawn places or reservations since the last change of more than pending pods.
+    /// How many plans have withdrawn places or reservations since anything other than a pending pod changed.
     private var revisionCount = 0
     /// How many workloads all plans so far have tried.
     package private(set) var trialCount = 0
@@ -64,7 +64,7 @@ package struct Placer: Sendable {
     /// - Complexity: O(*k* log *n*) for *k* changes. Adding or removing a node renumbers the others.
     package mutating func take(_ snapshot: @autoclosure () -> ClusterSnapshot, after changes: SnapshotChanges?) {
         let changes = changes ?? self.allChanges(to: snapshot())
-        if self.revisionCount > 0, !self.changeOnlyPendingPods(changes) { self.allowRevisions() }
+        if self.revisionCount > 0, !self.affectsOnlyPendingPods(changes) { self.allowRevisions() }
         var facts = changes
         (facts.pods, facts.removedPods) = ([], [])
         (facts.groups, facts.changedGroups, facts.removedGroups) = (nil, [], [])
@@ -88,7 +88,7 @@ package struct Placer: Sendable {
 
     /// Whether nothing has changed but pods that stay pending. Most such changes follow from the placer's plans, as
     /// nominations and the avoided nodes do.
-    private func changeOnlyPendingPods(_ changes: SnapshotChanges) -> Bool {
+    private func affectsOnlyPendingPods(_ changes: SnapshotChanges) -> Bool {
         var others: SnapshotChanges = changes
         others.pods = []
         return others.isEmpty

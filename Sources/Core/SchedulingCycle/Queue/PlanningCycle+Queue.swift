@@ -58,10 +58,8 @@ extension PlanningCycle {
             let ranks = all.map { unit -> Int in
                 let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
                 let isBehind: Bool = reserving.contains { self.rules.waits(unit.ticket, behind: $0.ticket) }
-                let isFirst: Bool = unit.ticket.goesBeforeJobs
-                let model: Int? =
-                    isBehind ? nil : shares.firstIndex { $0.guarantees(size, to: owner, beforeJobs: isFirst) }
-                if let model { shares[model].add(size, to: owner, isFirm: isFirst) }
+                let model: Int? = isBehind ? nil : shares.firstIndex { self.isGuaranteed(size, for: unit.ticket, $0) }
+                if let model { shares[model].add(size, to: owner, isFirm: unit.ticket.goesBeforeJobs) }
                 return preempts(unit) ? 0 : model != nil ? 1 : holders.contains(unit.subject) ? 2 : 3
             }
             let turns = zip(all, ranks).sorted { $0.1 < $1.1 }.map(\.0)

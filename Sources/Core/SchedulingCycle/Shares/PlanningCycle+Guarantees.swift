@@ -111,12 +111,15 @@ extension PlanningCycle {
     }
 
     mutating func isGuaranteed(_ unit: DemandUnit, _ shares: OwnerShares) -> Bool {
-        let (size, owner) = (
-            self.leastThousandths(of: unit) + self.awaitedThousandths(before: unit, shares), unit.ticket.owner
-        )
-        if shares.guarantees(size, to: owner) { return true }
-        guard unit.ticket.goesBeforeJobs, shares.guarantees(size, to: owner, beforeJobs: true) else { return false }
-        return self.countingFirmPods(in: shares).guarantees(size, to: owner, beforeJobs: true)
+        let size: Int = self.leastThousandths(of: unit) + self.awaitedThousandths(before: unit, shares)
+        return self.isGuaranteed(size, for: unit.ticket, shares)
+    }
+
+    /// Whether the ticket's owner can hold this much more within its guarantee. A service may displace stoppable jobs.
+    mutating func isGuaranteed(_ thousandths: Int, for ticket: QueueTicket, _ shares: OwnerShares) -> Bool {
+        if shares.guarantees(thousandths, to: ticket.owner) { return true }
+        return ticket.goesBeforeJobs && shares.guarantees(thousandths, to: ticket.owner, beforeJobs: true)
+            && self.countingFirmPods(in: shares).guarantees(thousandths, to: ticket.owner, beforeJobs: true)
     }
 
     /// The part of the owner's share for which machines are coming. If the unit took it, they would stay empty.
