@@ -106,7 +106,8 @@ struct Auditor {
     /// resources that the new pod requests are checked. Other resources may be overcommitted by pods that were pinned
     /// to an earlier node with the same name. The simulated kube-scheduler binds every released pod that fits. So a pod
     /// that is still unbound after `leavingMillis` is stuck, and no longer counts. A single pod that does not fit is
-    /// stuck after `pinMillis`, and so is any pod that is larger than the node or no longer selects it.
+    /// stuck after `pinMillis`, and so is any pod that is larger than the node, or whose selector no longer
+    /// matches the node.
     mutating func checkRoom(for newcomer: Assignment, _ store: SimulatedStore, atMillis now: Int64) {
         self.placedMillis[newcomer.pod] = now
         guard now > self.forgiveUntilMillis, let requests = store.pods[newcomer.pod]?.state.requests else { return }
@@ -210,8 +211,12 @@ struct Auditor {
 
     /// All pods of the cluster, for planning. A pod that is pinned to a full node, and whose deletion would make its
     /// Job fail, is marked invalid so that the planner does not place it elsewhere. So is a pod that may not borrow.
-    func demand(in cluster: ObservedCluster, _ world: ChaosWorld) -> [PodState] {
-        let refused: [PodKey: [NodeName]] = self.podsThatMayNotBorrow(in: cluster, world)
+    ///
+    /// - Parameter confined: More pods that may use only these nodes.
+    func demand(
+        in cluster: ObservedCluster, confined: [PodKey: [NodeName]] = [:], _ world: ChaosWorld
+    ) -> [PodState] {
+        let refused: [PodKey: [NodeName]] = self.podsThatMayNotBorrow(in: cluster, world).merging(confined) { $1 }
         return cluster.pods.map { pod in
             var state = pod.state
             if let nodes = refused[state.key] {
@@ -229,23 +234,27 @@ struct Auditor {
     /// Returns a finding if the planner could still place a pending pod, with or without preemption.
     private func unplaced(_ world: ChaosWorld) -> String? {
         let cluster = world.store.observed
-        let snapshot = ClusterSnapshot(
-            nodes: cluster.nodes, pods: self.demand(in: cluster, world), groups: cluster.groups,
-            topology: cluster.topology,
-            budgets: cluster.budgets)
-        do throws(RefusedPlan) {
+        func planned(confined: [PodKey: [NodeName]]) throws(RefusedPlan) -> Plan {
             var configuration = PlannerConfiguration()
             configuration.preempts = true
-            let plan = try Planner(configuration: configuration).plan(snapshot)
+            return try Planner(configuration: configuration).plan(
+                ClusterSnapshot(
+                    nodes: cluster.nodes, pods: self.demand(in: cluster, confined: confined, world),
+                    groups: cluster.groups, topology: cluster.topology, budgets: cluster.budgets))
+        }
+        do throws(RefusedPlan) {
+            let plan: Plan = try planned(confined: [:])
             if let workload = plan.setAside.first {
                 return "the verifier refuses the last plan: \(workload.violations)"
             }
-            // A pod that may use only some models is told that it lacks GPUs, if it fits on no node at all.
-            let confined: [PodKey: [NodeName]] =
-                world.hasModels ? self.podsThatMayNotBorrow(in: cluster, reportedAs: .insufficientGPUs, world) : [:]
-            let open = plan.preemptions.first { preemption in
+            // A pod that may use only some models is told that it lacks GPUs, if it fits on no node at all. It must
+            // still preempt on those models.
+            let confined: [PodKey: [NodeName]] = self.podsThatMayNotBorrow(
+                in: cluster, reportedAs: .insufficientGPUs, world
+            ).filter { !$0.value.isEmpty }
+            let preemptions: [Preemption] = try (confined.isEmpty ? plan : planned(confined: confined)).preemptions
+            let open = preemptions.first { preemption in
                 !self.needsGuaranteedVictims(preemption, world)
-                    && preemption.reservations.allSatisfy { confined[$0.pod]?.contains($0.node) ?? true }
                     && !preemption.reservations.contains { reservation in
                         world.replicas.contains { $0.loop.hasGivenUpEvicting(for: reservation.pod) }
                     }

@@ -216,7 +216,7 @@ struct ChaosWorld {
             {
                 extraMillis = max(extraMillis, 86_400_000)
             }
-            // A take-back evicts a service's last replica an hour after its warning.
+            // A take-back evicts a service's last replica an hour after Berth has warned the service.
             if !self.auditor.reclaims.warnedMillis.isEmpty { extraMillis = max(extraMillis, 3_600_000) }
             // A replica stays off spot for a day after a reclaim, and Berth looks at its node once an hour. After a
             // restart it stays until the stored count of reclaims has faded, which halves in a day.
