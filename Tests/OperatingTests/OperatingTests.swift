@@ -54,7 +54,7 @@ struct OperatingTests {
         #expect(second.standardOutput.hasPrefix("Berth is paused since 2027-01-15T08:00:00Z."))
         #expect(second.standardError.contains("those nodes are not replaced"))
         #expect(second.standardError.contains("no leader has confirmed this"))
-        #expect(try await self.pause(false).standardOutput.hasPrefix("Berth is running, without a pause."))
+        #expect(try await self.pause(false).standardOutput.hasPrefix("The pause is over."))
     }
 
     @Test("only a leader that knows the pause confirms it", arguments: ["this", "former"])

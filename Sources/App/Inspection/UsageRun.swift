@@ -101,7 +101,7 @@ package struct UsageRun {
             [
                 "error: \(url): found neither Berth's berth_team_usd_total nor dcgm-exporter's DCGM_FI_DEV_GPU_UTIL"
                     + "\(selected) in \(period)",
-                "Prometheus did not scrape them then, or its retention is shorter. "
+                "Prometheus did not scrape them then, or no longer keeps that period. "
                     + "The current month ends at its last full hour",
             ])
     }

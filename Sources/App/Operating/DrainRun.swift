@@ -77,7 +77,9 @@ package struct DrainRun: Sendable {
     private func outcome(for nodes: [String], _ client: KubernetesClient) async -> CommandResponse {
         let note: String = self.isDryRun ? "A dry run: nothing was changed.\n" : ""
         guard case .drain(let seconds) = self.change, !nodes.isEmpty else {
-            let lines: [String] = nodes.map { "node \($0) \(self.isDryRun ? "would take" : "takes") work again" }
+            let lines: [String] = nodes.map {
+                "node \($0) \(self.isDryRun ? "would no longer be" : "is no longer") drained"
+            }
             return CommandResponse(standardOutput: note + SafeText.lines(lines), status: .success)
         }
         var request: PlanRun.Request = PlanRun.Request(atSeconds: self.atSeconds)

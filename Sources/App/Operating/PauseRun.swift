@@ -40,9 +40,7 @@ package struct PauseRun: Sendable {
             let right: String = "the rights to get and patch the Lease berth-controller in \(self.namespace)"
             return .failed(.unavailable, ["error: nothing was changed: this needs \(right): \(error)"])
         }
-        var lines: [String] = [
-            "Berth is running, without a pause. It decides afresh what to evict, move, buy and delete."
-        ]
+        var lines: [String] = ["The pause is over. Berth decides afresh what to evict, move, buy and delete."]
         var warnings: [String] = []
         if let since = PauseMark.value(among: lease["metadata"]?["annotations"]) {
             lines = [

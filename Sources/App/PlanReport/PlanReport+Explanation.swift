@@ -131,8 +131,8 @@ extension PlanReport {
         {
             lines += ["", style.good("Fix"), "  \(advice)"]
         } else if self.needsOnlyToWait(pending) {
-            let sooner: String = ", or on a new node after berth resume"
-            lines += ["", "Nothing to do: it starts when its turn comes" + (self.reasons.isBuyingPaused ? sooner : "")]
+            let paused: String = "It starts when its turn comes. After berth resume, Berth may buy a node for it"
+            lines += ["", self.reasons.isBuyingPaused ? paused : "Nothing to do: it starts when its turn comes"]
         } else if let fix = pending.fix {
             lines += ["", "\(style.good("Fix")) (\(fix.kindName))"]
             lines.append("  \(self.reasons.fixMessage(pending) ?? "")")
