@@ -365,6 +365,13 @@ extension EvictionReason {
         if case .aboveGuarantee = self { pod.isSuspendedForTakeBack } else { false }
     }
 
+    fileprivate var isOfStuckPod: Bool {
+        switch self {
+        case .pinnedToLostNode, .pinnedWithoutRoom: true
+        default: false
+        }
+    }
+
     /// Whether `Evictions` gives the checkpoint notice.
     var needsNotice: Bool {
         switch self {
@@ -389,9 +396,11 @@ extension ClusterView {
     }
 
     /// The eviction, and the members of its gangs that it counts on to leave. Pods of reclaimed nodes leave in any case.
+    /// A stuck pod counts on none, because it cannot run.
     fileprivate func extend(_ eviction: Eviction, byGangMembersIn leaving: Eviction) -> Eviction {
         var all = eviction
-        let gangs = Set(eviction.keys.compactMap { self.pods[$0]?.state }.compactMap(self.gangs.gang))
+        let gangs = Set(
+            eviction.compactMap { $1.isOfStuckPod ? nil : self.pods[$0]?.state }.compactMap(self.gangs.gang))
         for member in gangs.flatMap(self.gangs.groups).flatMap({ self.cluster.members(of: $0.key) }).map(\.state) {
             guard all[member.key] == nil, !member.isTerminating, let reason = leaving[member.key],
                 self.cause(of: reason) != .reclaimedNode
