@@ -83,6 +83,20 @@ struct SpareTests {
         #expect(Self.spares(world).isEmpty)
     }
 
+    @Test("a gang that shares a claim on one node reserves equal devices on its spare")
+    func sharedClaim() {
+        let members = ["g-0", "g-1"].map { name in
+            var state = PodState.claiming(name, 1, on: "b1", holding: [0])
+            state.group = Self.gang().key
+            state.constraints.deviceClaims[0].sharedName = "ml/shared"
+            return ObservedPod(state: state, uid: name, version: 1, mechanism: .binding)
+        }
+        let world = CapacityWorld(
+            nodes: ["b1", "b2"].map { .claimable($0, .gpus(1)) }, pods: members, groups: [Self.gang(topology: [])],
+            pool: CapacityWorld.pool(maxNodes: 0))
+        #expect(Self.spares(world) == ["b2"])
+    }
+
     @Test("a node that is nominated to a waiting pod does not become a spare")
     func promised() {
         var nominee = Self.pod("p")

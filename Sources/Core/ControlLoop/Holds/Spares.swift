@@ -113,7 +113,7 @@ struct Spares: Hashable, Sendable {
             self.gang = gang
             self.count = min(gang.spareNodes, nodes.count, view.configuration.health.maxSpares ?? .max)
             self.preempts = view.configuration.planner.preempts && example.mayPreempt
-            self.example = example
+            self.example = example.withOwnClaims(among: members.map(\.state))
             self.nodes = nodes
             self.domains = gang.topology.compactMap { constraint in
                 let domains = Set(nodes.map { $0.domain(on: constraint.axis) })
@@ -158,5 +158,20 @@ struct Spares: Hashable, Sendable {
             var solver = SolverState(snapshot)
             return snapshot.nodes.indices.filter { solver.fit(pod, on: $0) != nil }.map { snapshot.nodes[$0].name }
         }
+    }
+}
+
+extension PodState {
+    /// The pod without the names of the claims that are used only on its node. Such a claim stays allocated there while
+    /// the pod runs, so a spare has to reserve equal devices.
+    fileprivate func withOwnClaims(among members: [PodState]) -> PodState {
+        let elsewhere: Set<String?> = Set(
+            members.filter { $0.node != nil && $0.node != self.node }.flatMap(\.constraints.deviceClaims).map(
+                \.sharedName))
+        var pod: PodState = self
+        for (index, claim) in self.constraints.deviceClaims.enumerated() where !elsewhere.contains(claim.sharedName) {
+            pod.constraints.deviceClaims[index].sharedName = nil
+        }
+        return pod
     }
 }
