@@ -52,6 +52,17 @@ struct ReservationTests {
         #expect(try Self.draining { $0.queueStanding = .notCreated }.plan().reservations.isEmpty)
     }
 
+    @Test("a gang whose group is deleted while pods are moved for it reserves nothing")
+    func deletedGroup() throws {
+        var cluster = QueuedCluster(nodes: 1)
+        cluster.run("moved", 8, on: "n0") { $0.isTerminating = true }
+        cluster.gang("g", nodes: 1, hours: 1) { ($0.queueStanding, $0.nominatedNode) = (.awaitsMoves, NodeName("n0")) }
+        #expect(try cluster.plan().reservedNodes == [["n0"]])
+        cluster.groups[0].problem = "pod group ml/g does not exist"
+        let plan = try cluster.plan()
+        #expect(plan.reservations.isEmpty && plan.setAside.isEmpty)
+    }
+
     @Test("nodes that services hold are never reserved, and a gang that cannot start does not block the next")
     func services() throws {
         var cluster = QueuedCluster(nodes: 2)

@@ -178,6 +178,11 @@ extension PlanningCycle {
     mutating func hold(
         _ found: ReservationSearch.Result, for unit: DemandUnit, becauseOf cause: Reservation.Cause
     ) -> Bool {
+        if case .group(let top) = unit.subject,
+            self.state.groups.subtree(of: top).contains(where: { self.state.groups.groups[$0].problem != nil })
+        {
+            return false
+        }
         // A gang cannot become whole if an earlier reservation counts on the end of its members.
         let isAwaited =
             unit.isBegun && self.holds.all.contains { $0.awaited.contains { self.isStaying($0, in: unit) } }
