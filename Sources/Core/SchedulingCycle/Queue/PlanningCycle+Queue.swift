@@ -57,7 +57,13 @@ extension PlanningCycle {
             let reserving: [DemandUnit] = shares.isEmpty ? [] : all.filter { holders.contains($0.subject) }
             let ranks = all.map { unit -> Int in
                 let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
-                let isBehind: Bool = reserving.contains { self.rules.waits(unit.ticket, behind: $0.ticket) }
+                let isBehind: Bool = reserving.contains { holder in
+                    // A service cannot pass its team's holder if that is within the guarantee once its nodes are free.
+                    self.rules.waits(unit.ticket, behind: holder.ticket)
+                        || unit.ticket.goesBeforeJobs && holder.ticket.owner == owner && !holders.contains(unit.subject)
+                            && !shares.contains { $0.guarantees(size, to: owner) }
+                            && shares.contains { $0.guarantees(holder.ticket.thousandths, to: owner, beforeJobs: true) }
+                }
                 let model: Int? = isBehind ? nil : shares.firstIndex { self.isGuaranteed(size, for: unit.ticket, $0) }
                 if let model { shares[model].add(size, to: owner, isFirm: unit.ticket.goesBeforeJobs) }
                 return preempts(unit) ? 0 : model != nil ? 1 : holders.contains(unit.subject) ? 2 : 3
