@@ -5,6 +5,15 @@ import SchedulingModel
 /// Checks pods that are moved to save money: gangs move as a whole, annotations and budgets are respected, and every
 /// pod fits elsewhere.
 extension Auditor {
+    /// Whether the member came after the others' notice. A member that exits during it gets its new node at once.
+    func wasPlaced(_ member: ObservedPod, duringNoticeOf moved: [ObservedPod]) -> Bool {
+        let notices: [Int64] = moved.filter { $0.state.group == member.state.group }.compactMap {
+            self.noticedMillis[$0.uid]
+        }
+        guard let noticed = notices.min(), let placed = self.placedMillis[member.state.key] else { return false }
+        return placed > noticed
+    }
+
     mutating func checkMoves(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
         self.checkReplacements(actions, of: replica, atMillis: now)
         var moved: [NodeName: [ObservedPod]] = [:]
@@ -31,7 +40,7 @@ extension Auditor {
         for group in Set(pods.compactMap(\.state.group)).sorted() {
             let left = replica.view.pods.values.filter {
                 $0.state.group == group && $0.state.node != nil && !$0.state.isTerminating
-                    && !keys.contains($0.state.key)
+                    && !keys.contains($0.state.key) && !self.wasPlaced($0, duringNoticeOf: pods)
             }
             if let pod = left.min(by: { $0.state.key < $1.state.key }) {
                 self.report("gang \(group) is moved without \(pod.state.key) at \(now)")

@@ -90,6 +90,18 @@ extension Auditor {
             && members.contains { $0.schedulingPhase == .pending && !assigned.contains($0.key) }
     }
 
+    /// Whether an older workload has reserved nodes on whose model the entry's team is guaranteed nothing. The entry is
+    /// then first only for the models of its guarantee.
+    private static func isFirstOnOtherModels(_ entry: QueueEntry, in plan: Plan, _ world: ChaosWorld) -> Bool {
+        guard world.hasModels else { return false }
+        let shares: TeamShares = world.teamShares
+        let older: Set<PodKey> = Set(
+            plan.queue.filter { $0.waitingSinceSeconds ?? .max < entry.waitingSinceSeconds ?? .min }.flatMap(\.pods))
+        return plan.reservations.flatMap(\.places).contains {
+            older.contains($0.pod) && shares.guaranteed(to: entry.owner, on: shares.model(of: $0.node)) == 0
+        }
+    }
+
     mutating func checkQueue(_ world: ChaosWorld) {
         guard let leader = world.leaseHolder.map({ world.replicas[$0] }), leader.isAlive, leader.loop.isLeader,
             let published = leader.loop.published, let decided = leader.loop.placements
@@ -108,7 +120,8 @@ extension Auditor {
                 let shares: TeamShares = world.teamShares
                 return !shares.holders.contains { $0.group == other.group && shares.borrows($0) }
             }
-            guard !hasStarted, !yields, held.isDisjoint(with: entry.pods),
+            guard !hasStarted, !yields, !Self.isFirstOnOtherModels(entry, in: published.plan, world),
+                held.isDisjoint(with: entry.pods),
                 entry.pods.allSatisfy({
                     leader.pod($0).map { $0.state.node == nil && $0.mayReserve && !$0.isPinnedByUs } ?? false
                 })

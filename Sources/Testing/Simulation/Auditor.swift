@@ -52,7 +52,9 @@ struct Auditor {
     var callTimes: [String: [Int64]] = [:]
     private var allocatable: [NodeName: [(atMillis: Int64, amounts: ResourceAmounts)]] = [:]
     /// When Berth last placed each pod.
-    private var placedMillis: [PodKey: Int64] = [:]
+    private(set) var placedMillis: [PodKey: Int64] = [:]
+    /// When each pod last got a checkpoint notice, by UID.
+    var noticedMillis: [String: Int64] = [:]
 
     mutating func report(_ finding: String) { self.finding = self.finding ?? finding }
 
