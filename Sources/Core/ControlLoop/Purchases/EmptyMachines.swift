@@ -35,7 +35,7 @@ struct EmptyMachines: Sendable {
     ///   - kept: The last snapshot, and all changes since.
     ///   - offSpot: See `SpotAvoidance.pods`.
     /// - Complexity: Linear in the changes. While pods wait beside an empty machine, also in those pods, and in
-    ///   the machines and offerings for each kind of pod.
+    ///   the machines and offerings for each kind of pod. Each such machine with nominees is compared with each pod.
     mutating func review(since kept: KeptSnapshot, _ facts: DecidedFacts, offSpot: Set<PodKey>, _ view: ClusterView) {
         self.noteChanges(since: kept, view)
         (self.avoided, self.prices, self.deadline) = ([:], [:], nil)
@@ -191,14 +191,14 @@ private struct EmptyMachine {
     /// The pods that are nominated to it. They keep it anyway, unless other pods displace them.
     let nominees: [PodState]
 
-    /// Whether the pod may go before all nominees: by its priority, or by its team's guarantee.
+    /// Whether the pod is no nominee, and may go before all nominees: by its priority, or by its team's guarantee.
     func mayLoseNominees(to pod: PodState, _ view: ClusterView) -> Bool {
         let policy: QueuePolicy = view.configuration.planner.queue
         return self.nominees.allSatisfy { $0.priority < pod.priority }
-            || policy.guarantees[policy.owner(of: pod)] != nil
+            || policy.guarantees[policy.owner(of: pod)] != nil && !self.nominees.contains { $0.key == pod.key }
     }
 
-    /// Whether it has nominees, and room for them beside all waiting pods that may go first.
+    /// Whether it has nominees, and capacity for them beside all waiting pods that may go first.
     func keepsNominees(beside waiting: [PodState], _ view: ClusterView) -> Bool {
         guard !self.nominees.isEmpty else { return false }
         var wanted: ResourceAmounts = self.nominees.reduce(into: ResourceAmounts()) { $0.add($1.requests) }
