@@ -55,15 +55,14 @@ extension PlanningCycle {
             // Capacity that this plan has reserved comes before the turn of any workload that has none.
             var shares: [OwnerShares] = self.rules.policy.guarantees.isEmpty ? [] : self.sharesWithPlacedPods()
             let reserving: [DemandUnit] = shares.isEmpty ? [] : all.filter { holders.contains($0.subject) }
+            let owed: Set<String> = self.ownersOfGuaranteedHolds(of: reserving, shares)
             let ranks = all.map { unit -> Int in
                 let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
-                let isBehind: Bool = reserving.contains { holder in
-                    // A service cannot pass its team's holder if that is within the guarantee once its nodes are free.
-                    self.rules.waits(unit.ticket, behind: holder.ticket)
-                        || unit.ticket.goesBeforeJobs && holder.ticket.owner == owner && !holders.contains(unit.subject)
-                            && !shares.contains { $0.guarantees(size, to: owner) }
-                            && shares.contains { $0.guarantees(holder.ticket.thousandths, to: owner, beforeJobs: true) }
-                }
+                // A service that needs its team's jobs to yield cannot pass a holder that starts within the guarantee.
+                let isBehind: Bool =
+                    reserving.contains { self.rules.waits(unit.ticket, behind: $0.ticket) }
+                    || owed.contains(owner) && !holders.contains(unit.subject)
+                        && !shares.contains { $0.guarantees(size, to: owner) }
                 let model: Int? = isBehind ? nil : shares.firstIndex { self.isGuaranteed(size, for: unit.ticket, $0) }
                 if let model { shares[model].add(size, to: owner, isFirm: unit.ticket.goesBeforeJobs) }
                 return preempts(unit) ? 0 : model != nil ? 1 : holders.contains(unit.subject) ? 2 : 3
@@ -80,6 +79,24 @@ extension PlanningCycle {
             }
         }
         return ordered
+    }
+
+    /// The owners of those workloads that are within their guarantee once the pods on their reserved nodes have ended.
+    private func ownersOfGuaranteedHolds(of units: [DemandUnit], _ shares: [OwnerShares]) -> Set<String> {
+        guard !units.isEmpty else { return [] }
+        let subjects: Set<DemandUnit.Subject> = Set(units.map(\.subject))
+        let holds: [NodeHolds.Hold] = self.holds.all.filter { hold in
+            subjects.contains(hold.unit.subject)
+                && shares.contains { before in
+                    var after: OwnerShares = before
+                    for pod in hold.awaited
+                    where !self.snapshot.pods[pod].isTerminating && self.runs(pod, on: before.model) {
+                        after.count(placed: self.snapshot.pods[pod], sign: -1)
+                    }
+                    return after.guarantees(hold.unit.ticket.thousandths, to: hold.unit.ticket.owner)
+                }
+        }
+        return Set(holds.map(\.unit.ticket.owner))
     }
 
     /// `currentShares` for each GPU model.
