@@ -5,14 +5,25 @@ import SchedulingModel
 /// Checks pods that are moved to save money: gangs move as a whole, annotations and budgets are respected, and every
 /// pod fits elsewhere.
 extension Auditor {
-    /// Whether the member came after the others' notice. A member that exits during it gets its new node at once.
-    func wasPlaced(_ member: ObservedPod, duringNoticeOf moved: [ObservedPod]) -> Bool {
-        let notices: [Int64] = moved.filter { $0.state.group == member.state.group }.compactMap {
-            self.noticedMillis[$0.uid]
+    /// One of the staying members that a move of their gang leaves behind. A member that exits during the notice gets a
+    /// successor at once, on another node. That one need not move.
+    func leftBehind(_ staying: [ObservedPod], by moved: [ObservedPod], of replica: SimulatedReplica) -> PodKey? {
+        let peers: [ObservedPod] = moved.filter { $0.state.group == staying.first?.state.group }
+        guard let noticed = peers.compactMap({ self.notices[$0.uid]?.atMillis }).min() else {
+            return staying.map(\.state.key).min()
         }
-        guard let noticed = notices.min(), let placed = self.placedMillis[member.state.key] else { return false }
-        return placed > noticed
+        let exitCount: Int = self.notices.count { uid, notice in
+            notice.pod.group == peers[0].state.group && notice.atMillis >= noticed - Self.noticeSpreadMillis
+                && replica.view.pods[notice.pod.key].map { $0.uid != uid || $0.state.isTerminating } ?? true
+        }
+        let successors: [PodKey] = staying.map(\.state).filter { member in
+            self.placedMillis[member.key] ?? .min > noticed && !peers.contains { $0.state.node == member.node }
+        }.map(\.key).sorted()
+        return Set(staying.map(\.state.key)).subtracting(successors.prefix(exitCount)).min()
     }
+
+    /// How far apart the notices of one move may take effect.
+    private static let noticeSpreadMillis: Int64 = 60_000
 
     mutating func checkMoves(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
         self.checkReplacements(actions, of: replica, atMillis: now)
@@ -40,10 +51,10 @@ extension Auditor {
         for group in Set(pods.compactMap(\.state.group)).sorted() {
             let left = replica.view.pods.values.filter {
                 $0.state.group == group && $0.state.node != nil && !$0.state.isTerminating
-                    && !keys.contains($0.state.key) && !self.wasPlaced($0, duringNoticeOf: pods)
+                    && !keys.contains($0.state.key)
             }
-            if let pod = left.min(by: { $0.state.key < $1.state.key }) {
-                self.report("gang \(group) is moved without \(pod.state.key) at \(now)")
+            if let key = self.leftBehind(left, by: pods, of: replica) {
+                self.report("gang \(group) is moved without \(key) at \(now)")
             }
         }
         for budget in replica.view.budgets

@@ -90,11 +90,13 @@ extension Auditor {
             && members.contains { $0.schedulingPhase == .pending && !assigned.contains($0.key) }
     }
 
-    /// Whether an older workload has reserved nodes on whose model the entry's team is guaranteed nothing. The entry is
-    /// then first only for the models of its guarantee.
+    /// Whether the entry's team has a guarantee, and an older workload has reserved nodes of a model outside it. The entry
+    /// is then first only for the models of its guarantee.
     private static func isFirstOnOtherModels(_ entry: QueueEntry, in plan: Plan, _ world: ChaosWorld) -> Bool {
         guard world.hasModels else { return false }
         let shares: TeamShares = world.teamShares
+        guard shares.nodes.keys.contains(where: { shares.guaranteed(to: entry.owner, on: shares.model(of: $0)) > 0 })
+        else { return false }
         let older: Set<PodKey> = Set(
             plan.queue.filter { $0.waitingSinceSeconds ?? .max < entry.waitingSinceSeconds ?? .min }.flatMap(\.pods))
         return plan.reservations.flatMap(\.places).contains {

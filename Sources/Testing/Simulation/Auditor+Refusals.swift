@@ -13,8 +13,8 @@ struct RefusalRecord {
 
     private var asked: [String: [ActionID: LaunchClaim]] = [:]
     private var refused: [String: [OfferingKey: Refused]] = [:]
-    /// When each process was last denied a launch. That begins a back-off for all offerings.
-    private var denialMillis: [String: Int64] = [:]
+    /// When each process was last denied a launch, by pool. That begins a back-off for all of the pool's offerings.
+    private var denialMillis: [String: [String: Int64]] = [:]
     private var tokens: Set<String> = []
     /// Whether the launches are orders to cluster-autoscaler.
     var takesOrders = false
@@ -44,8 +44,8 @@ struct RefusalRecord {
             entry.divisibleCount = claim.minCount < claim.count ? claim.count : 0
             defer { self.refused[process, default: [:]][claim.offering] = entry }
             // Launches that were decided together report the same shortage.
-            let backoffMillis: Int64 = max(entry.atMillis, self.denialMillis[process] ?? .min)
-            if case .refused(.denied) = result { self.denialMillis[process] = time }
+            let backoffMillis: Int64 = max(entry.atMillis, self.denialMillis[process]?[claim.pool] ?? .min)
+            if case .refused(.denied) = result { self.denialMillis[process, default: [:]][claim.pool] = time }
             guard entry.count == 0 || claim.sinceMillis > backoffMillis else { return }
             // An order that is repeated with fewer nodes does not lengthen the back-off.
             if entry.divisibleCount == 0 || !self.takesOrders { entry.count += 1 }
@@ -62,6 +62,7 @@ struct RefusalRecord {
     mutating func forget(_ process: String) {
         self.asked[process] = nil
         self.refused[process] = nil
+        self.denialMillis[process] = nil
     }
 }
 

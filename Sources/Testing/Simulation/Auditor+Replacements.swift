@@ -19,9 +19,10 @@ extension Auditor {
             let left = replica.view.pods.values.filter {
                 $0.state.group == gang && $0.state.node != nil && !$0.state.isTerminating
                     && !evicted.contains($0.state.key) && !replica.hasEvicted($0.uid)
-                    && !self.wasPlaced($0, duringNoticeOf: evicted.compactMap { replica.view.pods[$0] })
             }
-            if let key = left.map(\.state.key).min() { self.report("gang \(gang) is moved without \(key) at \(now)") }
+            if let key = self.leftBehind(left, by: evicted.compactMap { replica.view.pods[$0] }, of: replica) {
+                self.report("gang \(gang) is moved without \(key) at \(now)")
+            }
         }
     }
 

@@ -54,7 +54,7 @@ struct Auditor {
     /// When Berth last placed each pod.
     private(set) var placedMillis: [PodKey: Int64] = [:]
     /// When each pod last got a checkpoint notice, by UID.
-    var noticedMillis: [String: Int64] = [:]
+    var notices: [String: (pod: PodState, atMillis: Int64)] = [:]
 
     mutating func report(_ finding: String) { self.finding = self.finding ?? finding }
 

@@ -84,7 +84,7 @@ extension ChaosWorld {
         let result = self.performed(call.action, by: call.replica)
         self.note("\(call.action.id) of replica \(call.replica) lands: \(result.brief)")
         if case .evict = call.action.kind, result == .unknown {
-            self.auditor.machineUse.lastEvictionErrorMillis = self.now
+            self.auditor.machineUse.evictionErrorMillis.append(self.now)
         }
         if result != .succeeded, self.replicas[call.replica].generation == call.generation {
             self.replicas[call.replica].noteFailed(call.action)

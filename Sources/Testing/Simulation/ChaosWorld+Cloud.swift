@@ -139,7 +139,7 @@ extension ChaosWorld {
             if node != self.store.nodes[name] { self.store.put(node) }
             return .succeeded
         case .mark(let target, let mark):
-            self.auditor.noticedMillis[target.uid] = self.now
+            if let pod = self.store.pods[target.key]?.state { self.auditor.notices[target.uid] = (pod, self.now) }
             if mark.stopsServiceFor != nil { self.auditor.reclaims.warnedMillis[target.uid] = self.now }
             return self.store.pods[target.key]?.observed.uid == target.uid ? .succeeded : .notFound
         }

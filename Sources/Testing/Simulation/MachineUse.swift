@@ -19,8 +19,8 @@ struct MachineUse {
     private var lastPodEndMillis: Int64 = .min
     private var lastFaultMillis: Int64 = .min
     private var lastPoolDenialMillis: Int64 = .min
-    /// When an eviction last got a server error, as that of a pod with two budgets does.
-    var lastEvictionErrorMillis: Int64 = .min
+    /// When evictions got a server error, as that of a pod with two budgets does.
+    var evictionErrorMillis: [Int64] = []
     private var denialMillis: [PodKey: Int64] = [:]
     private var faultyNodes: Set<NodeName> = []
     private var recoveryMillis: [NodeName: Int64] = [:]
@@ -79,10 +79,11 @@ struct MachineUse {
     }
 
     /// Whether a pod of the order runs on a node that has recovered since, or has not started after a denied call for the
-    /// order's pods or for a machine. Until Berth has read a pod whose eviction got an error, it counts on its room.
+    /// order's pods or for a machine. Until Berth has read a pod whose eviction got an error, it counts on its capacity.
     private func hasRecoveryOrDenial(_ order: Order, _ world: ChaosWorld) -> Bool {
         let denial: Int64 = order.pods.compactMap { self.denialMillis[$0] }.reduce(self.lastPoolDenialMillis, max)
-        let isDenied: Bool = denial >= order.millis || self.lastEvictionErrorMillis >= order.millis - Self.faultMillis
+        let isDenied: Bool =
+            denial >= order.millis || self.evictionErrorMillis.contains { abs($0 - order.millis) <= Self.faultMillis }
         return order.pods.contains { pod in
             guard let node = world.store.pods[pod]?.state.node else { return isDenied }
             guard let recovery = self.recoveryMillis[node] else { return false }
