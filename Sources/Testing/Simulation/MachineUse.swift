@@ -98,6 +98,22 @@ struct MachineUse {
         }
     }
 
+    /// Whether the order has lost a machine to a pod that no hold keeps off: one of a higher priority, or one without
+    /// devices that kube-scheduler has placed. Or whether its pods have taken a machine from a lower priority.
+    private func hasPassedHold(_ order: Order, token: String, _ world: ChaosWorld) -> Bool {
+        world.cloud.living.contains { machine in
+            guard let buyer = self.orders[machine.token],
+                let priority = buyer.pods.compactMap({ world.store.pods[$0]?.state.priority }).max()
+            else { return false }
+            return world.store.workPods(on: NodeName(machine.id.rawValue)).contains { pod in
+                guard !buyer.pods.contains(pod.key) else { return false }
+                let isHigher: Bool = pod.state.priority > priority
+                let isOrdinary: Bool = !pod.isPlacedByBerth && !pod.state.usesDevices
+                return machine.token == token ? isHigher || isOrdinary : isHigher && order.pods.contains(pod.key)
+            }
+        }
+    }
+
     /// Call it when the machine ends.
     func finding(about machine: SimulatedCloud.Instance, _ world: ChaosWorld) -> String? {
         guard let order = self.orders[machine.token], !self.usedNodes.contains(NodeName(machine.id.rawValue)),
@@ -114,7 +130,8 @@ struct MachineUse {
         let hasOutlivedNotice: Bool = order.pods.compactMap { world.store.pods[$0]?.state.node }
             .contains(where: world.auditor.noticedNodes.contains)
         guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded, !hasLaterWork,
-            !Self.hasFilledGap(order, world), !self.hasRecoveryOrDenial(order, world)
+            !Self.hasFilledGap(order, world), !self.hasRecoveryOrDenial(order, world),
+            !self.hasPassedHold(order, token: machine.token, world)
         else { return nil }
         let fate: String = order.pods.allSatisfy(self.startedPods.contains) ? "had other nodes" : "did not start"
         return "no pod has used \(machine.id) of \(machine.token): \(order.pods) \(fate), at \(world.now)"
