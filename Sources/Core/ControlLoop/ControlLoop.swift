@@ -33,6 +33,7 @@ public struct ControlLoop: Sendable {
     var topologyWaits = TopologyWaits()
     var spreadWaits = SpreadWaits()
     var preemptions = Preemptions()
+    var victimClaims: VictimClaims = VictimClaims()
     var purchasesFirst: PurchasesFirst
     var evictions = Evictions()
     var lostReplicas = LostReplicas()
@@ -107,7 +108,8 @@ public struct ControlLoop: Sendable {
 
     /// When `.tick` must be applied; nil if nothing is due before the next event.
     public var nextDeadlineMillis: Int64? {
-        var deadlines = [self.cycleDueMillis ?? self.cycleDeadlines(after: self.cycleMillis).min()].compactMap(\.self)
+        let cycle: Instant? = self.victimClaims.deadline ?? self.cycleDueMillis
+        var deadlines = [cycle ?? self.cycleDeadlines(after: self.cycleMillis).min()].compactMap(\.self)
         if self.isLeader {
             deadlines += self.decisions.deadlines + self.capacityDeadlines + self.holds.nominations.writeDeadlines
             deadlines += self.evictions.deadlines
@@ -168,7 +170,7 @@ public struct ControlLoop: Sendable {
         self.publishReceivedAnalysis(now)
         self.releaseNominated(now)
         self.scheduleCycle(now)
-        if let due = self.cycleDueMillis, due <= now {
+        if let due = self.cycleDueMillis, due <= now, !self.awaitsVictimClaims(now) {
             self.cycleDueMillis = nil
             self.cycleMillis = now
             self.runCycle(now)
@@ -351,7 +353,7 @@ public struct ControlLoop: Sendable {
         self.take(self.evictions.stepDown())
         self.outbox.stepDown()
         self.decisions.stepDown(now)
-        self.preemptions = Preemptions()
+        (self.preemptions, self.victimClaims) = (Preemptions(), VictimClaims())
         self.holds.nominations = Nominations()
         self.stepDownCapacity()
         guard self.role == .follower else { return }

@@ -1,0 +1,48 @@
+import ControlLoop
+import SchedulingModel
+import TestSupport
+import Testing
+
+@Suite("A victim whose claim outlasts it")
+struct VictimClaimTests {
+    private static let node = NodeState.claimable("n", .gpus(4))
+
+    /// `urgent` needs the whole node. Its victim has gone, but the claim still holds two GPUs. `small` would fit on the others.
+    private static func world() -> CapacityWorld {
+        func observed(_ state: PodState) -> ObservedPod {
+            ObservedPod(state: state, uid: state.key.name, version: 1, mechanism: .binding)
+        }
+        let victim = observed(.claiming("victim", 2, on: "n", holding: [0, 1]))
+        var world = CapacityWorld(
+            nodes: [Self.node], pods: [victim, observed(.claiming("urgent", 4, priority: 10))],
+            pool: CapacityWorld.pool(maxNodes: 0))
+        world.pass(1000)
+        var held = Self.node
+        held.heldClaims = [HeldClaim(name: "ml/victim-gpu", devices: victim.state.claimedDevices)]
+        world.apply([
+            .podRemoved(victim.state.key, uid: victim.uid), .nodeChanged(held),
+            .podChanged(observed(.claiming("small", 2))),
+        ])
+        world.pass(1000)
+        return world
+    }
+
+    private static func bound(_ world: CapacityWorld) -> [String] {
+        world.actions.compactMap { if case .bind(let target, _) = $0.kind { target.key.name } else { nil } }
+    }
+
+    @Test("leaves its node to the preemptor")
+    func deallocated() {
+        var world = Self.world()
+        world.apply(.nodeChanged(Self.node))
+        #expect(Self.bound(world) == ["urgent"])
+    }
+
+    @Test("holds up other work for five seconds at most")
+    func neverDeallocated() {
+        var world = Self.world()
+        #expect(Self.bound(world) == [])
+        world.pass(4000)
+        #expect(Self.bound(world) == ["small"])
+    }
+}
