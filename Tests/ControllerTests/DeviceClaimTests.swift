@@ -137,6 +137,20 @@ struct DeviceClaimTests {
         }
     }
 
+    @Test("stay allocated if the pod has been bound since the watch showed it")
+    func boundMeanwhile() async throws {
+        let cluster = try await Self.cluster()
+        let waiting = ManifestObject(
+            apiVersion: "v1", kind: "Pod", value: try await cluster.client.get(.pod("default", "p")).root,
+            origin: ManifestOrigin(file: "test"))
+        #expect(try await Self.bind("p", on: cluster) == .succeeded)
+        let allocator = ClaimAllocator(
+            client: cluster.client, cache: ClusterCache(paths: [.pods]), claims: Self.claims,
+            ownedDrivers: [Self.driver])
+        #expect(await allocator.release(waiting))
+        #expect(Self.users(of: try await Self.claim(cluster)) == ["p"])
+    }
+
     @Test("that are left over from a binding to another node are allocated again")
     func leftOver() async throws {
         let cluster = try await Self.cluster()

@@ -100,7 +100,7 @@ extension ChaosWorld {
     }
 
     private mutating func releaseDevices(of key: PodKey, uid: String) {
-        guard let name = self.store.pod(key, uid: uid)?.observed.deviceClaimName,
+        guard let pod = self.store.pod(key, uid: uid), pod.state.node == nil, let name = pod.observed.deviceClaimName,
             var claim = self.store.deviceClaims[name], claim.reservedFor.contains(uid)
         else { return }
         self.note("Berth takes \(claim.devices) from \(key)")

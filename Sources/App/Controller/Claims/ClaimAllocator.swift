@@ -81,6 +81,14 @@ struct ClaimAllocator: Sendable {
     /// - Returns: False if a request failed.
     func release(_ pod: ManifestObject) async -> Bool {
         guard let claims else { return true }
+        do throws(KubernetesError) {
+            // The watch may not show yet that an earlier leader has bound the pod.
+            let present: JSONTree? = try await self.client.existing(.pod(pod.key.namespace, pod.key.name))
+            if present?["metadata"]?["uid"]?.string == pod.uid, present?["spec"]?["nodeName"]?.string?.isEmpty == false
+            {
+                return true
+            }
+        } catch { return false }
         var isDone = true
         for name in Self.claimNames(of: pod) {
             var path = claims
