@@ -74,6 +74,12 @@ struct ScriptedCluster: LoopWorld {
             var node = SamplePool.node(name)
             node.labels["kubernetes.io/hostname"] = name
             if let model = try line.value("model") { node.devicePools[0].product = "NVIDIA-\(model)" }
+            if line.flag("early") {
+                node.labels["node.kubernetes.io/instance-type"] = SamplePool.spot.instanceType
+                node.labels["karpenter.sh/capacity-type"] = "spot"
+                (node.creationSeconds, node.devicePools) = (self.wallSeconds, [])
+                node.allocatable[.nvidiaGPU] = 0
+            }
             self.put(node)
             guard line.flag("bought") else { return }
             let machine = ListedMachine(id: MachineID(name), offering: SamplePool.spot, token: "old-\(name)")

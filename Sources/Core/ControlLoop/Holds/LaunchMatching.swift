@@ -197,7 +197,9 @@ struct LaunchMatching {
         found += self.earlyNodes[launch.claim.token, default: []].map {
             (self.isUsable($0) ? .incomplete : .starting, $0)
         }
-        found += self.view.missingNodes(of: launch).map { (.missing, $0) }
+        // In the future cluster, early nodes have taken the place of missing ones.
+        found += self.view.missingNodes(of: launch).filter { self.futureNodes == nil || self.futureNodes?[$0] != nil }
+            .map { (.missing, $0) }
         return found.map {
             Slot(node: $0.node, stage: $0.stage, isSpot: launch.claim.offering.capacityType == .spot)
         }
