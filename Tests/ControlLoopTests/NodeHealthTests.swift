@@ -235,6 +235,16 @@ struct NodeHealthTests {
         #expect(world.evictedPods == evicted)
     }
 
+    @Test("a member that has not been created does not make up for one on a dead node")
+    func stalledWithLateMember() {
+        let late = ObservedPod(lateMember: .gpu("g-2", count: 8, group: "g"))
+        var world = Self.world(["m1", "m2", "m3"].map { Self.node($0) }, pods: Self.members + [late])
+        world.pass(1000)
+        world.apply(.nodeChanged(CapacityWorld.node("m1", taints: [Self.unreachable])))
+        world.pass(1000)
+        #expect(world.impairment == "stalled onDownNode m1")
+    }
+
     @Test("a gang that came after a node lost a GPU is not reported")
     func afterLostDevice() {
         var world = Self.world([Self.node("m1"), Self.node("m2")])

@@ -76,7 +76,7 @@ struct ImpairedGangs: Sendable {
         guard let top = groups.firstIndex(where: { $0.key == key }) else { return nil }
         let running = groups.flatMap { view.cluster.members(of: $0.key) }.filter { pod in
             let isUp = view.place(of: pod).flatMap { view.nodes[$0] }.map { !$0.isDown }
-            return !view.isLeaving(pod) && isUp ?? placed.contains(pod.state.key)
+            return pod.standInOwner == nil && !view.isLeaving(pod) && isUp ?? placed.contains(pod.state.key)
         }.map(\.state)
         let status = GangStatus(groups, members: running)
         let worst = affected.map(\.fate).max() ?? .onFaultyNode
