@@ -131,9 +131,19 @@ extension Auditor {
 extension SimulatedReplica {
     /// The shares as the replica has seen them, with the pods that it has released.
     fileprivate var teamShares: TeamShares {
+        let starting: Set<PodGroupKey> = Set(
+            self.view.pods.values.filter { $0.state.node == nil && self.committed[$0.state.key] == $0.uid }
+                .compactMap(\.state.group))
         let holders: [PodState] = self.view.pods.values.compactMap { pod in
             var state: PodState = pod.state
             if state.node == nil, let pin = pod.pinnedNode { state.schedulingPhase = .bound(pin) }
+            // A gang's members are released one after the other, but it starts as a whole.
+            if state.node == nil, state.group.map(starting.contains) == true,
+                let snapshot = self.loop.placements?.snapshot,
+                let node = snapshot.podIndex(of: state.key).flatMap({ snapshot.pods[$0].node })
+            {
+                state.schedulingPhase = .bound(node)
+            }
             return !state.isTerminating && (state.node != nil || self.committed[state.key] == pod.uid) ? state : nil
         }
         return TeamShares(

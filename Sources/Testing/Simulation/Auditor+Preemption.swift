@@ -15,7 +15,8 @@ extension Auditor {
                 continue
             }
             // The rest of a gang that has fallen below its minimum goes, whatever has become of the preemptor.
-            if replica.hasEvicted(victim.uid), let gang = victim.state.group.flatMap({ replica.view.groups[$0] }),
+            if replica.hasEvicted(victim.uid) || replica.deniedEvictions.contains(victim.uid),
+                let gang = victim.state.group.flatMap({ replica.view.groups[$0] }),
                 replica.placedCount(of: gang.key, isGone: { _ in false }) < gang.minMember
             {
                 continue

@@ -7,6 +7,8 @@ struct RefusalRecord {
     struct Refused {
         var count = 0
         var atMillis: Int64 = 0
+        /// The same moment by the world's clock.
+        var worldMillis: Int64 = 0
         /// The size of the last refused launch, if the pods could have used a smaller one; otherwise 0.
         var divisibleCount = 0
     }
@@ -28,7 +30,9 @@ struct RefusalRecord {
         }
     }
 
-    mutating func noteAnswer(_ id: ActionID, _ result: PoolResult, by process: String, atMillis time: Int64) {
+    mutating func noteAnswer(
+        _ id: ActionID, _ result: PoolResult, by process: String, atMillis time: Int64, worldMillis: Int64
+    ) {
         guard let claim = self.asked[process]?.removeValue(forKey: id) else { return }
         // Smaller launches may follow the refusal of a gang at once.
         let isForGang =
@@ -49,7 +53,7 @@ struct RefusalRecord {
             guard entry.count == 0 || claim.sinceMillis > backoffMillis else { return }
             // An order that is repeated with fewer nodes does not lengthen the back-off.
             if entry.divisibleCount == 0 || !self.takesOrders { entry.count += 1 }
-            entry.atMillis = time
+            (entry.atMillis, entry.worldMillis) = (time, worldMillis)
         default: break
         }
     }
@@ -83,14 +87,10 @@ extension Auditor {
             let (first, longest) = ChaosWorld.backoffSeconds
             let wait = min(longest, first << Int64(min(max(0, refused.count - 1), 8)))
             // The process counts in whole seconds, so up to one second may be missing.
-            guard time <= refused.atMillis + (wait / 2 - 1) * 1000 else { continue }
-            self.report(
-                "\(claim.offering) is bought again \(time - refused.atMillis) ms after refusal \(refused.count) at \(world.now)"
-            )
+            // A clock that jumps back does not undo the time that has passed.
+            let passed: Int64 = max(time - refused.atMillis, world.now - refused.worldMillis)
+            guard passed <= (wait / 2 - 1) * 1000 else { continue }
+            self.report("\(claim.offering) is bought again \(passed) ms after refusal \(refused.count) at \(world.now)")
         }
-    }
-
-    mutating func noteAnswer(to id: ActionID, _ result: PoolResult, from process: String, atMillis time: Int64) {
-        self.refusals.noteAnswer(id, result, by: process, atMillis: time)
     }
 }

@@ -110,7 +110,12 @@ struct Auditor {
     /// that is still unbound after `leavingMillis` is stuck, and no longer counts. A single pod that does not fit is
     /// stuck after `pinMillis`, and so is any pod that is larger than the node, or whose selector no longer
     /// matches the node.
-    mutating func checkRoom(for newcomer: Assignment, _ store: SimulatedStore, atMillis now: Int64) {
+    ///
+    /// - Parameter jumps: Those of the replicas' clocks. A jump forward stands for time that has passed.
+    mutating func checkRoom(
+        for newcomer: Assignment, _ store: SimulatedStore, jumps: [(atSeconds: Int64, seconds: Int64)] = [],
+        atMillis now: Int64
+    ) {
         self.placedMillis[newcomer.pod] = now
         guard now > self.forgiveUntilMillis, let requests = store.pods[newcomer.pod]?.state.requests else { return }
         let name = newcomer.node
@@ -124,7 +129,9 @@ struct Auditor {
                 pod.state.requests.entries.allSatisfy { $0.amount <= limit[$0.name] }
                 && store.nodes[name].map(pod.state.constraints.selects) != false
             let heldSince = now - (fits ? times.leavingMillis : times.pinMillis)
-            let isHeld = self.placedMillis[pod.key] ?? now > heldSince
+            let placed: Int64 = self.placedMillis[pod.key] ?? now
+            let skipped: Int64 = jumps.filter { $0.atSeconds > placed / 1000 }.reduce(0) { $0 + max(0, $1.seconds) }
+            let isHeld = placed - 1000 * skipped > heldSince
             return pod.isPlacedByBerth && (pod.state.node ?? (isHeld ? pod.observed.pinnedNode : nil)) == name
         }
         let history = self.allocatable[name] ?? []

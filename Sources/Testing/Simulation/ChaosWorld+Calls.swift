@@ -95,7 +95,8 @@ extension ChaosWorld {
     }
 
     private mutating func checkPlacement(_ assignment: Assignment) {
-        self.auditor.checkRoom(for: assignment, self.store, atMillis: self.now)
+        self.auditor.checkRoom(
+            for: assignment, self.store, jumps: self.replicas.flatMap(\.clockJumps), atMillis: self.now)
         self.auditor.checkDrain(placing: assignment, self)
     }
 

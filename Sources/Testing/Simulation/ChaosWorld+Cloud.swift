@@ -88,8 +88,9 @@ extension ChaosWorld {
 
     mutating func replyPool(_ index: Int, _ generation: Int, _ id: ActionID, _ result: PoolResult) {
         guard self.replicas[index].isAlive, self.replicas[index].generation == generation else { return }
-        self.auditor.noteAnswer(
-            to: id, result, from: "\(index).\(generation)", atMillis: self.now + self.replicas[index].clockOffset)
+        self.auditor.refusals.noteAnswer(
+            id, result, by: "\(index).\(generation)", atMillis: self.now + self.replicas[index].clockOffset,
+            worldMillis: self.now)
         self.note("replica \(index) hears \(id) \(result)")
         self.apply(.poolFinished(id, result), to: index)
     }

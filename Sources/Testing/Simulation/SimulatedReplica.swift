@@ -35,6 +35,8 @@ struct SimulatedReplica {
     /// Evictions that the process has requested and that were not refused: the pod's UID, and the last planning cycle
     /// before the request.
     private var evicted: [ActionID: (uid: String, cycle: UInt64)] = [:]
+    /// The UIDs of the pods whose eviction a policy has denied.
+    private(set) var deniedEvictions: Set<String> = []
     /// The process's releases, bindings and evictions that have taken effect or still may.
     private(set) var calls: [ActionID: Action] = [:]
     /// The pods as returned by direct reads, which may be newer than the watch.
@@ -90,6 +92,7 @@ struct SimulatedReplica {
         if case .found(let pod) = result { self.readPods[pod.state.key] = pod }
         if case .rejected = result, let uid = self.evicted[id]?.uid {
             self.evicted = self.evicted.filter { $0.value.uid != uid }
+            self.deniedEvictions.insert(uid)
         }
     }
 
