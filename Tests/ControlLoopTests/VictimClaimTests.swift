@@ -1,4 +1,5 @@
 import ControlLoop
+import LoopTranscripts
 import SchedulingModel
 import TestSupport
 import Testing
@@ -15,7 +16,7 @@ struct VictimClaimTests {
         let victim = observed(.claiming("victim", 2, on: "n", holding: [0, 1]))
         var world = CapacityWorld(
             nodes: [Self.node], pods: [victim, observed(.claiming("urgent", 4, priority: 10))],
-            pool: CapacityWorld.pool(maxNodes: 0))
+            pool: CapacityWorld.pool(maxNodes: 0), configuration: CapacityWorld.configuration(from: .controller))
         world.pass(1000)
         var held = Self.node
         held.heldClaims = [HeldClaim(name: "ml/victim-gpu", devices: victim.state.claimedDevices)]
@@ -36,6 +37,16 @@ struct VictimClaimTests {
         var world = Self.world()
         world.apply(.nodeChanged(Self.node))
         #expect(Self.bound(world) == ["urgent"])
+    }
+
+    @Test("holds back the analysis, which would buy a node for the preemptor")
+    func analysis() {
+        var world = Self.world()
+        world.loop.requestAnalysis()
+        #expect(!world.loop.wantsAnalysis)
+        world.holdsAnalyses = true
+        world.apply(.nodeChanged(Self.node))
+        #expect(world.loop.wantsAnalysis)
     }
 
     @Test("holds up other work for five seconds at most")

@@ -5,7 +5,9 @@ import SchedulingModel
 /// thread, passes the result to `receive`, and the time that it took to `noteAnalysis`. Results may come late, out of order
 /// or never. Only that of the newest request is used, and the work stays wanted until it has come.
 extension ControlLoop {
-    package var wantsAnalysis: Bool { self.analyses.isWanted && self.now >= self.holdRecord.recallEnd }
+    package var wantsAnalysis: Bool {
+        self.analyses.isWanted && self.now >= self.holdRecord.recallEnd && self.victimClaims.deadline == nil
+    }
 
     /// When the next analysis may begin, which may be in the past. Nil unless `wantsAnalysis`.
     package var nextAnalysisMillis: Int64? {

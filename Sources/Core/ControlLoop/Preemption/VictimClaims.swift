@@ -1,13 +1,13 @@
 import SchedulingModel
 
-/// Delays the next cycle while Kubernetes deallocates the ResourceClaims of victims that have gone.
+/// Delays the next cycle and analysis while Kubernetes deallocates the ResourceClaims of victims that have gone.
 ///
 /// Until then the preemptor does not fit on its node, and has no pod there to wait for. A plan would end its nomination,
 /// and give the node's other devices to smaller pods, which would be the next victims.
 struct VictimClaims: Sendable {
     /// When the delay ends at the latest; nil if there is none.
     private(set) var deadline: Instant?
-    /// The claims that have outlasted a delay. They cause no other.
+    /// The claims that have outlasted a delay. They cause no further one.
     private var lasting: Set<String> = []
 
     /// Kubernetes usually takes less than a second.
