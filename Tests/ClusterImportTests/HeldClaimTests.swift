@@ -71,4 +71,12 @@ struct HeldClaimTests {
         let nodes = ManifestImport.cluster(ManifestImport.node(gpus: 0), Self.driver, claim).snapshot.nodes
         #expect(nodes.flatMap(\.heldClaims).map(\.devices.count) == [1])
     }
+
+    @Test("a waiting pod cannot give up the claim of an earlier pod with its name", arguments: ["old", "new"])
+    func abandoned(uid: String) {
+        let pod = ManifestImport.pod("p", spec: "priority: 0", metadata: "uid: new", status: "phase: Pending")
+        let cluster = ManifestImport.cluster(
+            ManifestImport.node(gpus: 0), Self.driver, Self.claim(users: "{resource: pods, name: p, uid: \(uid)}"), pod)
+        #expect(cluster.snapshot.nodes.flatMap(\.heldClaims).map(\.isAbandoned) == [uid == "new"])
+    }
 }

@@ -258,7 +258,8 @@ final class DeviceCatalog {
             guard isLocal || devices.count == allocation.results.count, !devices.isEmpty else { return nil }
             var held = HeldClaim(name: "\(key.namespace)/\(key.name)", devices: devices)
             held.isAbandoned = claim.reservedFor.allSatisfy { user in
-                user.resource == "pods" && pod(key.namespace, user.name).map { $0.spec.nodeName == nil } ?? false
+                guard user.resource == "pods", let pod = pod(key.namespace, user.name) else { return false }
+                return pod.spec.nodeName == nil && user.mayBe(pod)
             }
             return held
         }
@@ -273,8 +274,12 @@ extension ResourceClaim {
             guard user.resource == "pods", let pod = pod(self.metadata.planNamespace, user.name), !pod.isTerminal,
                 pod.spec.nodeName != nil, pod.claimNames.contains(self.metadata.name)
             else { return false }
-            // A newer pod may have the same name.
-            return user.uid.isEmpty || pod.metadata.uid.map { $0 == user.uid } ?? true
+            return user.mayBe(pod)
         }
     }
+}
+
+extension ResourceClaim.Consumer {
+    /// False for a newer pod with the same name.
+    fileprivate func mayBe(_ pod: Pod) -> Bool { self.uid.isEmpty || pod.metadata.uid.map { $0 == self.uid } ?? true }
 }
