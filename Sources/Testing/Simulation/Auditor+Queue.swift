@@ -104,6 +104,22 @@ extension Auditor {
         }
     }
 
+    /// Whether the entry takes back its guarantee, or is a guaranteed gang that has lost members. Between teams, priority does
+    /// not put a reservation ahead of those.
+    private static func holdsByGuarantee(_ entry: QueueEntry, in plan: Plan, _ world: ChaosWorld) -> Bool {
+        guard world.hasTeams else { return false }
+        let shares: TeamShares = world.teamShares
+        return plan.reservations.contains { held in
+            guard held.cause == .preemption else {
+                return held.cause == .lostMember && held.group == entry.group
+                    && !shares.holders.contains { $0.group == entry.group && shares.borrows($0) }
+            }
+            return held.places.contains {
+                entry.pods.contains($0.pod) && shares.guaranteed(to: entry.owner, on: shares.model(of: $0.node)) > 0
+            }
+        }
+    }
+
     mutating func checkQueue(_ world: ChaosWorld) {
         guard let leader = world.leaseHolder.map({ world.replicas[$0] }), leader.isAlive, leader.loop.isLeader,
             let published = leader.loop.published, let decided = leader.loop.placements
@@ -114,13 +130,9 @@ extension Auditor {
         for entry in published.plan.queue where entry.position == 1 && entry.waitingSinceSeconds ?? .max <= overdue {
             if case .unknown = entry.start { continue }
             let hasStarted = published.plan.groups.contains { $0.group == entry.group && $0.placedCount > 0 }
-            // Between teams, priority does not put a reservation ahead of a guaranteed gang that has lost members.
-            let yields: Bool = published.plan.queue.contains { other in
-                guard world.hasTeams, other.owner != entry.owner, other.priority < entry.priority,
-                    decided.plan.reservations.contains(where: { $0.cause == .lostMember && $0.group == other.group })
-                else { return false }
-                let shares: TeamShares = world.teamShares
-                return !shares.holders.contains { $0.group == other.group && shares.borrows($0) }
+            let yields: Bool = published.plan.queue.contains {
+                $0.owner != entry.owner && $0.priority < entry.priority
+                    && Self.holdsByGuarantee($0, in: decided.plan, world)
             }
             guard !hasStarted, !yields, !Self.isFirstOnOtherModels(entry, in: published.plan, world),
                 held.isDisjoint(with: entry.pods),

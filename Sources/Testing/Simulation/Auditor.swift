@@ -111,7 +111,7 @@ struct Auditor {
     /// stuck after `pinMillis`, and so is any pod that is larger than the node, or whose selector no longer
     /// matches the node.
     ///
-    /// - Parameter jumps: Those of the replicas' clocks. A jump forward stands for time that has passed.
+    /// - Parameter jumps: Those of the caller's clock. A jump forward stands for time that has passed.
     mutating func checkRoom(
         for newcomer: Assignment, _ store: SimulatedStore, jumps: [(atSeconds: Int64, seconds: Int64)] = [],
         atMillis now: Int64

@@ -94,9 +94,9 @@ extension ChaosWorld {
             .reply(call.replica, generation: call.generation, call.action.id, result), atMillis: self.now + wait)
     }
 
-    private mutating func checkPlacement(_ assignment: Assignment) {
+    private mutating func checkPlacement(_ assignment: Assignment, by index: Int) {
         self.auditor.checkRoom(
-            for: assignment, self.store, jumps: self.replicas.flatMap(\.clockJumps), atMillis: self.now)
+            for: assignment, self.store, jumps: self.replicas[index].clockJumps, atMillis: self.now)
         self.auditor.checkDrain(placing: assignment, self)
     }
 
@@ -105,7 +105,7 @@ extension ChaosWorld {
         switch action.kind {
         case .release(_, let assignment):
             let result = self.store.release(target, to: assignment.node, loanEnd: assignment.borrowedUntilSeconds)
-            if result == .succeeded { self.checkPlacement(assignment) }
+            if result == .succeeded { self.checkPlacement(assignment, by: index) }
             return result
         case .bind(_, let assignment):
             if let pod = self.store.pod(target.key, uid: target.uid)?.observed, pod.state.node == nil,
@@ -116,7 +116,7 @@ extension ChaosWorld {
             let result = self.store.bind(
                 target.key, uid: target.uid, to: assignment.node, isPlacedByBerth: true,
                 loanEnd: assignment.borrowedUntilSeconds)
-            if result == .succeeded { self.checkPlacement(assignment) }
+            if result == .succeeded { self.checkPlacement(assignment, by: index) }
             return result
         case .evict where action.isDryRun:
             var copy = self.store

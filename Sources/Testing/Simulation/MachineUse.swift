@@ -98,19 +98,21 @@ struct MachineUse {
         }
     }
 
-    /// Whether the order has lost a machine to a pod that no hold keeps off: one of a higher priority, or one without
-    /// devices that kube-scheduler has placed. Or whether its pods have taken a machine from a lower priority.
+    /// Whether the order has lost a machine to a pod that no hold keeps off: one of a higher priority, or an ordinary
+    /// one that leaves too little room. Or whether its pods have taken a machine from a lower priority.
     private func hasPassedHold(_ order: Order, token: String, _ world: ChaosWorld) -> Bool {
         world.cloud.living.contains { machine in
-            guard let buyer = self.orders[machine.token],
-                let priority = buyer.pods.compactMap({ world.store.pods[$0]?.state.priority }).max()
+            let buyers: [PodState] = self.orders[machine.token]?.pods.compactMap { world.store.pods[$0]?.state } ?? []
+            guard let priority = buyers.map(\.priority).max(),
+                let node = world.store.nodes[NodeName(machine.id.rawValue)]
             else { return false }
-            return world.store.workPods(on: NodeName(machine.id.rawValue)).contains { pod in
-                guard !buyer.pods.contains(pod.key) else { return false }
-                let isHigher: Bool = pod.state.priority > priority
-                let isOrdinary: Bool = !pod.isPlacedByBerth && !pod.state.usesDevices
-                return machine.token == token ? isHigher || isOrdinary : isHigher && order.pods.contains(pod.key)
+            let others: [SimulatedStore.Pod] = world.store.workPods(on: node.name).filter { pod in
+                !buyers.contains { $0.key == pod.key }
             }
+            let higher: [PodKey] = others.filter { $0.state.priority > priority }.map(\.key)
+            guard machine.token == token else { return higher.contains(where: order.pods.contains) }
+            let ordinary: [PodState] = others.filter { !$0.isPlacedByBerth && !$0.state.usesDevices }.map(\.state)
+            return !higher.isEmpty || !ordinary.isEmpty && buyers.contains { !node.takes($0, beside: ordinary) }
         }
     }
 

@@ -65,7 +65,7 @@ struct SimulatedReplica {
         self.isAnalyzing = false
         self.polls = ChaosWorld.Polls()
         self.committed = [:]
-        self.evicted = [:]
+        (self.evicted, self.deniedEvictions) = ([:], [])
         self.calls = [:]
         self.readPods = [:]
         self.extender = SimulatedExtender()
