@@ -217,6 +217,20 @@ struct PlacerTests {
         #expect(cluster.reservations.map(\.awaitedPods.count) == [1 + trials])
     }
 
+    @Test("a reservation stops awaiting a pod that turns out to be idle")
+    func awaitedPodIdles() throws {
+        var queued = QueuedCluster(nodes: 2)
+        queued.run("a", 4, on: "n0")
+        queued.run("b", 4, on: "n1")
+        queued.wait("large", 8, hours: 48)
+        var cluster = try queued.placer().cluster
+        let first = try #require(cluster.reservations.first?.awaitedPods.first)
+        var idle = try #require(queued.pods.first { $0.key == first })
+        idle.markIdle()
+        try cluster.change { $0.pods = [idle] }
+        #expect(cluster.reservations.flatMap(\.awaitedPods) == [Self.key(first.name == "a" ? "b" : "a")])
+    }
+
     @Test("a pod that replaces one of its name does not inherit the reservation")
     func reservationEnds() throws {
         var queued = QueuedCluster(nodes: 1)

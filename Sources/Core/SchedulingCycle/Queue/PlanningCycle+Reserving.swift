@@ -58,9 +58,11 @@ extension PlanningCycle {
         let nodes: [Int] = self.snapshot.nodeIndexes(of: kept.places.map(\.node)).compactMap(\.self)
         let places: [(pod: Int, node: Int)] = zip(pods, nodes).map { ($0, $1) }
         let awaited: [Int] = self.snapshot.podIndexes(of: kept.awaitedPods).compactMap(\.self)
-        // An awaited pod may have lost a node that the last round gave it, or be stuck terminating by now.
+        // An awaited pod may have lost a node that the last round gave it, or be idle or stuck terminating by now.
         guard places.count == kept.places.count, !self.isAnyWaiting(awaited) else { return false }
-        guard !awaited.contains(where: { self.snapshot.pods[$0].isTerminationOverdue }) else { return false }
+        for pod in awaited.map({ self.snapshot.pods[$0] }) where pod.runsForGood {
+            if pod.isTerminating || cause != .preemption && !self.waitRule(for: unit).canEvict(pod) { return false }
+        }
         let lost = self.survivors.filter { Set($0.value).isSubset(of: awaited) }.keys.sorted()
         return self.hold(ReservationSearch.Result(places: places, awaited: awaited + lost), for: unit, becauseOf: cause)
     }
