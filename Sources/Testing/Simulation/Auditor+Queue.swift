@@ -35,6 +35,7 @@ extension Auditor {
                 if held.cause == .spare { self.healthCounts.placementsOnSpares += 1 }
                 guard held.workload != own, pod.priority == standIn.priority, standIn.constraints.selects(node),
                     standIn.excludingPause(of: node) == nil,
+                    standIn.constraints.untoleratedTaint(of: node)?.key != Taint.drain(atSeconds: 0).key,
                     node.takes(standIn, beside: others + higher), !node.takes(standIn, beside: others + [pod])
                 else { continue }
                 // `takes` does not count claimed devices.
