@@ -87,7 +87,7 @@ struct Moves: Sendable {
             !destinations.contains(where: view.scaleDowns.isReplaced),
             destinations.allSatisfy({ view.nodes[$0]?.drainSeconds == nil })
         else { return false }
-        guard Self.haveRoom(pods, holds, view) else { return false }
+        guard Self.haveRoom(pods, for: reason, holds, view) else { return false }
         if case .moved(let gang) = reason { return self.forGangs.isMoving(for: gang, view.now) }
         guard let node = reason.vacatedNode else { return !view.launches.market.reclaiming.isEmpty }
         if view.scaleDowns[node]?.movesPods == true || view.interrupted.notices[node] != nil { return true }
@@ -95,7 +95,11 @@ struct Moves: Sendable {
     }
 
     /// Whether the kept nodes still have the amounts that the successors request. Another scheduler may have put a pod there.
-    private static func haveRoom(_ pods: [PodState], _ holds: Holds, _ view: ClusterView) -> Bool {
+    private static func haveRoom(
+        _ pods: [PodState], for reason: EvictionReason, _ holds: Holds, _ view: ClusterView
+    ) -> Bool {
+        // A saving is not worth a wait for pods that may never end.
+        let awaitsLeaving: Bool = if case .consolidated = reason { false } else { true }
         let moved: Set<PodKey> = Set(pods.map(\.key))
         return Dictionary(grouping: pods) { holds.destination(of: $0, in: view.gangs.gang(of: $0)) }.allSatisfy {
             name, coming in
@@ -105,7 +109,8 @@ struct Moves: Sendable {
                     && coming.allSatisfy { $0.mayPreempt && $0.priority > pod.priority }
             }
             let staying: [ObservedPod] = view.pods(on: node.name).filter {
-                view.takesCapacity($0) && !view.isLeaving($0) && !moved.contains($0.state.key) && !isBorrower($0.state)
+                view.takesCapacity($0) && !(awaitsLeaving && view.isLeaving($0)) && !moved.contains($0.state.key)
+                    && !isBorrower($0.state)
             }
             return coming.allSatisfy(
                 FreeCapacity(on: node, beside: staying + coming.compactMap { view.pods[$0.key] }).covers)
