@@ -96,6 +96,16 @@ struct AwaitedPodTests {
         #expect(try cluster.plan().reservations.count == devicesLeft - 1)
     }
 
+    @Test("the verifier agrees that a shared claim holds nothing on a node that no longer publishes its devices")
+    func unpublishedDevices() throws {
+        var cluster = QueuedCluster(nodes: 2)
+        (cluster.nodes[0].claimableDevices, cluster.nodes[1].claimableDevices) = (.gpus(0), .gpus(1))
+        var pods: [PodState] = [.claiming("booked", 1, on: "n0", holding: [0]), .claiming("next", 1)]
+        for index in pods.indices { pods[index].constraints.deviceClaims[0].sharedName = "shared" }
+        cluster.pods += pods
+        #expect(try cluster.plan().placedNames == ["next"])
+    }
+
     @Test("an elastic gang with a reserved node gives its extra member up for another gang")
     func elastic() throws {
         var cluster = QueuedCluster(nodes: 3)

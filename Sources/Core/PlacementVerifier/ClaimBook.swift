@@ -37,7 +37,10 @@ struct ClaimBook {
     ///
     /// - Parameter sharedName: The name of a claim that several pods share. Its devices are booked only once.
     mutating func take(_ devices: [ClaimedDevice], sharedName: String?, on node: Int, _ state: NodeState) {
-        guard let inventory = state.claimableDevices, !devices.isEmpty else { return }
+        // The node may no longer publish any of the devices. The claim then holds nothing.
+        guard let inventory = state.claimableDevices,
+            devices.contains(where: { inventory.devices.indices.contains($0.device) })
+        else { return }
         if let sharedName {
             guard self.sharedClaims[sharedName] == nil else { return }
             self.sharedClaims[sharedName] = devices.filter { inventory.devices.indices.contains($0.device) }
