@@ -32,7 +32,8 @@ extension Auditor {
             guard case .evict(let target, let reason) = action.kind, let pod = replica.pod(target.key) else { continue }
             switch reason {
             case .pinnedToLostNode, .pinnedWithoutRoom:
-                if pod.state.node != nil { self.report("\(target.key) is evicted as \(reason) and runs, at \(now)") }
+                guard pod.state.node != nil, !replica.completesEviction(of: pod) else { continue }
+                self.report("\(target.key) is evicted as \(reason) and runs, at \(now)")
             case .gangIncomplete(let top), .gangBroken(let top):
                 guard let group = replica.view.groups[top],
                     replica.placedCount(of: top, isGone: replica.isLeaving) >= group.minMember

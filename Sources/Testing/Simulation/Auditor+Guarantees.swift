@@ -146,8 +146,10 @@ extension SimulatedReplica {
             }
             return !state.isTerminating && (state.node != nil || self.committed[state.key] == pod.uid) ? state : nil
         }
+        let late: [PodState] =
+            self.loop.placements?.snapshot.pods.filter { $0.node != nil && self.lateMembers.contains($0.key) } ?? []
         return TeamShares(
-            holders: holders, policy: self.loop.configuration.planner.queue, nodes: self.view.nodes,
+            holders: holders + late, policy: self.loop.configuration.planner.queue, nodes: self.view.nodes,
             budgets: self.view.budgets, groups: self.view.groups)
     }
 }

@@ -14,13 +14,7 @@ extension Auditor {
                 self.report("\(target.key) is evicted for \(key) and does not run, at \(now)")
                 continue
             }
-            // The rest of a gang that has fallen below its minimum goes, whatever has become of the preemptor.
-            if replica.hasEvicted(victim.uid) || replica.deniedEvictions.contains(victim.uid),
-                let gang = victim.state.group.flatMap({ replica.view.groups[$0] }),
-                replica.placedCount(of: gang.key, isGone: { _ in false }) < gang.minMember
-            {
-                continue
-            }
+            if replica.completesEviction(of: victim) { continue }
             guard let preemptor = replica.pod(key), preemptor.state.node == nil else {
                 self.report("\(target.key) is evicted for \(key), which does not wait, at \(now)")
                 continue

@@ -50,6 +50,7 @@ extension ChaosOptions {
         var options: ChaosOptions = self
         options.chaosMillis *= 60
         options.longestPauseMillis *= 40
+        options.stepLimit *= 4
         return options
     }
 }

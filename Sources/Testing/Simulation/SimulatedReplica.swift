@@ -36,7 +36,7 @@ struct SimulatedReplica {
     /// before the request.
     private var evicted: [ActionID: (uid: String, cycle: UInt64)] = [:]
     /// The UIDs of the pods whose eviction a policy has denied.
-    private(set) var deniedEvictions: Set<String> = []
+    private var deniedEvictions: Set<String> = []
     /// The process's releases, bindings and evictions that have taken effect or still may.
     private(set) var calls: [ActionID: Action] = [:]
     /// The pods as returned by direct reads, which may be newer than the watch.
@@ -98,6 +98,15 @@ struct SimulatedReplica {
 
     /// Whether the process has requested the pod's eviction before. A repeated request is the same eviction.
     func hasEvicted(_ uid: String) -> Bool { self.evicted.values.contains { $0.uid == uid } }
+
+    /// Whether the call repeats an earlier one for the rest of a gang that has fallen below its minimum. That rest goes,
+    /// whatever has become of the reason.
+    func completesEviction(of pod: ObservedPod) -> Bool {
+        guard self.hasEvicted(pod.uid) || self.deniedEvictions.contains(pod.uid),
+            let gang = pod.state.group.flatMap({ self.view.groups[$0] })
+        else { return false }
+        return self.placedCount(of: gang.key, isGone: { _ in false }) < gang.minMember
+    }
 
     /// Whether the pod is terminating or missing in the last cycle's snapshot, or its eviction was requested since
     /// then.
