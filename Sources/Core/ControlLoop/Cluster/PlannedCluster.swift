@@ -62,7 +62,9 @@ struct PlannedCluster {
             state.schedulingPhase = .awaitingMembers
         }
         if state.node != nil, self.decided.idlePods.contains(state.key) { state.markIdle() }
+        // The members of a group that does not exist are not among the `DecidedFacts.pods`.
         if state.node == nil, !self.decided.restartedGangs.isEmpty,
+            state.group.flatMap({ self.view.groups[$0] }) != nil,
             let since = self.view.gangs.gang(of: state).flatMap({ self.decided.restartedGangs[$0] })
         {
             (state.queueStanding, state.creationSeconds) = (.resumes, min(since, state.creationSeconds))
