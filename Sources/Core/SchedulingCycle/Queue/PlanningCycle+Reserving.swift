@@ -131,12 +131,14 @@ extension PlanningCycle {
 
     mutating func search(for unit: DemandUnit) -> ReservationSearch.Result? {
         let favoured: NodeBitset = self.reservedNodes(of: [unit])
+        let allowed: NodeBitset? = self.guarantees.confined[unit.subject]?.nodes
         var search = ReservationSearch(
-            unit: unit, rules: self.rules, favoured: favoured, reserved: PodBitset(self.reservations.pods),
+            unit: unit, rules: self.rules, allowed: allowed, favoured: favoured,
+            reserved: PodBitset(self.reservations.pods),
             survivors: unit.isBegun ? [:] : self.survivors, rule: self.waitRule(for: unit),
             hasRivals: !self.configuration.foreignPods.isEmpty)
         var nodes = self.holds.openNodes(for: unit, isExempt: self.isExemptFromLimit(unit), in: &self.state)
-        if let allowed = self.guarantees.confined[unit.subject]?.nodes { nodes = nodes.filter(allowed.contains) }
+        if let allowed { nodes = nodes.filter(allowed.contains) }
         var near: [Int] = []
         if self.keptReservation(of: unit) != nil {
             var known: NodeBitset = favoured

@@ -19,6 +19,8 @@ struct ReservationSearch {
 
     let unit: DemandUnit
     let rules: QueueRules
+    /// The nodes that the workload may use; nil for all.
+    let allowed: NodeBitset?
     /// The nodes that the workload has reserved so far. They win ties.
     let favoured: NodeBitset
     /// Pods that are booked for other waiting workloads.
@@ -30,7 +32,7 @@ struct ReservationSearch {
     /// Whether pods wait for kube-scheduler. It gives them free devices before a new reservation reaches it.
     let hasRivals: Bool
 
-    /// - Parameter nodes: The nodes whose pods may be awaited. Capacity that is free counts on every node.
+    /// - Parameter nodes: The nodes whose pods may be awaited. Capacity that is free counts on every allowed node.
     /// - Returns: Nil if the workload does not fit even after all these pods have ended.
     /// - Complexity: O(*p* log *p*) for *p* pods on `nodes`, and O(log *p*) trial placements. A gang that can be
     ///   counted needs one.
@@ -99,7 +101,8 @@ struct ReservationSearch {
     }
 
     private func counter(_ state: inout SolverState) -> GangCounter? {
-        if case .group(let top) = self.unit.subject { GangCounter(top, PreemptionSearch.query, &state) } else { nil }
+        guard case .group(let top) = self.unit.subject else { return nil }
+        return GangCounter(top, PreemptionSearch.query(on: self.allowed), &state)
     }
 
     /// Removes the pods in their order until the gang fits, and returns how many that took. Nil if all are too few.
@@ -115,7 +118,8 @@ struct ReservationSearch {
     }
 
     private func place(_ state: inout SolverState) -> [(pod: Int, node: Int)] {
-        self.unit.subject.place(on: &state).compactMap { pod in state.node(of: pod).map { (pod, $0) } }
+        self.unit.subject.place(on: &state, PreemptionSearch.query(on: self.allowed))
+            .compactMap { pod in state.node(of: pod).map { (pod, $0) } }
     }
 
     /// A fit in the fewest possible racks that is expected no later than `fit`. Nil if there is none, or if `fit` is one
