@@ -70,8 +70,9 @@ struct PlanningCycle {
         var before: Int
         repeat {
             before = self.placedPods.count
-            let tiers = queue.takeRound()
+            var tiers = queue.takeRound()
             var borrowers: DeferredBorrowers = self.deferredBorrowers(among: tiers.map(\.units))
+            if let last = borrowers.lastPriority, last < tiers.last?.priority ?? .min { tiers.append((last, [])) }
             let waiting = tiers.flatMap { self.placed($0.units, priority: $0.priority, &borrowers) }
             self.reservations.endRound()
             if !waiting.isEmpty { queue.requeue(self.worthAnotherTry(waiting)) }

@@ -177,6 +177,11 @@ struct Backlog: Sendable {
         return taken
     }
 
+    /// The oldest workload with devices of each form.
+    var oldestTickets: [(priority: Int, ticket: QueueTicket)] {
+        self.queues.map { (Int($0.priority), $1.byAge[0].ticket) }.filter { $0.ticket.thousandths > 0 }
+    }
+
     /// The next time at which the oldest workload of a form gains a right by waiting.
     func nextOverdueSeconds(_ rules: QueueRules) -> Int64? {
         self.queues.values.lazy.compactMap { ($0.byAge.first?.ticket).flatMap(rules.nextReviewSeconds(of:)) }.min()

@@ -8,6 +8,8 @@ struct QueueMemory: Sendable {
     /// The number of evictable pods of each priority that has any. Nil if the round must count them.
     var evictableCounts: [Int32: Int]?
     var victimBounds = VictimBounds()
+    /// See `Backlog.oldestTickets`. Empty without guarantees.
+    var backlog: [(priority: Int, ticket: QueueTicket)] = []
     /// Those of the last round.
     var reservations: [Reservation] = []
     /// Nodes that may have become better for a reservation since the last round.

@@ -10,8 +10,11 @@ struct DeferredBorrowers {
 
     var units: [DemandUnit] { Array(self.tiers.joined()) }
 
-    mutating func noteGuaranteed(_ unit: DemandUnit) {
-        self.lowestPriorities.merge([unit.ticket.owner: unit.priority], uniquingKeysWith: min)
+    /// The priority in whose turn the last jobs are admitted; nil if none must wait.
+    var lastPriority: Int? { self.lowestPriorities.values.min() }
+
+    mutating func noteGuaranteed(_ ticket: QueueTicket, priority: Int) {
+        self.lowestPriorities.merge([ticket.owner: priority], uniquingKeysWith: min)
     }
 
     /// Call it for each priority in turn, after its guaranteed work is served.
@@ -32,13 +35,24 @@ struct DeferredBorrowers {
 }
 
 extension PlanningCycle {
+    /// The backlog counts too. Otherwise the order would depend on which workloads a round tries, and a job and a service
+    /// would take each other's reservation in turns.
+    ///
     /// - Parameter tiers: The units of one round, by priority, highest first.
     mutating func deferredBorrowers(among tiers: [ArraySlice<DemandUnit>]) -> DeferredBorrowers {
         var deferred: DeferredBorrowers = DeferredBorrowers()
-        guard !self.rules.policy.guarantees.isEmpty, tiers.count > 1 else { return deferred }
+        guard !self.rules.policy.guarantees.isEmpty, let top = tiers.first?.first?.priority,
+            case let lower = self.memory.backlog.filter({ $0.priority < top }), tiers.count > 1 || !lower.isEmpty
+        else { return deferred }
         let shares: [OwnerShares] = self.sharesOfEachModel()
         for unit in tiers.dropFirst().joined() where unit.ticket.thousandths > 0 && !self.isForeign(unit) {
-            if shares.contains(where: { self.isGuaranteed(unit, $0) }) { deferred.noteGuaranteed(unit) }
+            if shares.contains(where: { self.isGuaranteed(unit, $0) }) {
+                deferred.noteGuaranteed(unit.ticket, priority: unit.priority)
+            }
+        }
+        for (priority, ticket) in lower
+        where shares.contains(where: { self.isGuaranteed(ticket.thousandths, for: ticket, $0) }) {
+            deferred.noteGuaranteed(ticket, priority: priority)
         }
         return deferred
     }
