@@ -63,6 +63,20 @@ struct ReservationTests {
         #expect(plan.reservations.isEmpty && plan.setAside.isEmpty)
     }
 
+    @Test("a gang gives up the nodes of its move if one leaves the required rack", arguments: ["a", "b", nil])
+    func relabeledNode(rack: String?) throws {
+        var cluster = QueuedCluster(nodes: 0)
+        cluster.topology = Topology(levels: [TopologyLevel(name: "rack", labelKey: "rack")])
+        cluster.nodes = [.gpu("n0", count: 8, path: [rack]), .gpu("n1", count: 8, path: ["a"])]
+        cluster.run("moved", 8, on: "n0") { $0.isTerminating = true }
+        cluster.gang("g", nodes: 2, hours: 1) {
+            ($0.queueStanding, $0.nominatedNode) = (.awaitsMoves, NodeName($0.key.name == "g-0" ? "n0" : "n1"))
+        }
+        cluster.groups[0].topology = [TopologyConstraint(axis: .level(0), isRequired: true)]
+        let plan = try cluster.plan()
+        #expect(plan.setAside.isEmpty && plan.reservedNodes == (rack == "a" ? [["n0", "n1"]] : []))
+    }
+
     @Test("nodes that services hold are never reserved, and a gang that cannot start does not block the next")
     func services() throws {
         var cluster = QueuedCluster(nodes: 2)

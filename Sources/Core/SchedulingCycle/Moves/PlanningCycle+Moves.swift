@@ -30,6 +30,19 @@ extension PlanningCycle {
         return NodeBitset(capacity: self.state.nodeCount) { byNode[$0] == nil || models.contains(byNode[$0]) }
     }
 
+    /// Whether each group is in one domain where it must be. A node's labels may have changed since the move began.
+    private func keepsRequiredDomains(_ places: [(pod: Int, node: Int)], of unit: DemandUnit) -> Bool {
+        guard case .group(let top) = unit.subject else { return true }
+        let (tree, nodeByPod) = (self.state.groups, Dictionary(places.map { ($0.pod, $0.node) }) { $1 })
+        return tree.subtree(of: top).allSatisfy { group in
+            guard let axis = tree.groups[group].requiredAxis else { return true }
+            let nodes: [NodeState] = tree.pods(below: group).compactMap { nodeByPod[$0] }.map {
+                self.snapshot.nodes[$0]
+            }
+            return nodes.allSatisfy { $0.isLabeled(for: axis) && $0.domain(on: axis) == nodes[0].domain(on: axis) }
+        }
+    }
+
     /// Starts the gang if it gains nothing by waiting. Otherwise reserves the nodes to which it is nominated.
     private mutating func followMoves(for unit: DemandUnit) -> Bool {
         let pods = self.snapshot.pods
@@ -46,9 +59,9 @@ extension PlanningCycle {
             _ = self.start(unit, on: open)
             return unit.pods.contains { self.state.node(of: $0) != nil }
         }
-        guard self.hold(ReservationSearch.Result(places: places, awaited: leaving), for: unit, becauseOf: .moves) else {
-            return false
-        }
+        guard self.keepsRequiredDomains(places, of: unit),
+            self.hold(ReservationSearch.Result(places: places, awaited: leaving), for: unit, becauseOf: .moves)
+        else { return false }
         let detail =
             "Berth is moving other pods off the nodes that it has reserved for the \(unit.singlePod == nil ? "gang" : "pod")"
         self.explainer.note(
