@@ -153,6 +153,21 @@ struct PurchaseTests {
         #expect(Set(plan.unserved.map(\.reason)) == [.offeringsExhausted])
     }
 
+    @Test(
+        "an extra member that only its gang's zone could serve is told whether that is sold out",
+        arguments: [true, false])
+    func extraMemberInZone(isSoldOut: Bool) throws {
+        var (pods, group) = self.gang(2, gpus: 8, axis: .level(0))
+        (pods[0].schedulingPhase, group.minMember) = (.bound(NodeName("n")), 1)
+        let near = Shop.offering("box-8", price: 6_000_000, gpus: 8, zone: "b", path: ["b"])
+        let far = Shop.offering("box-8", price: 6_000_000, gpus: 8, path: ["a"])
+        let plan = try Shop.purchases(
+            pods: pods, groups: [group], nodes: [.gpu("n", count: 8, path: ["b"])],
+            topology: Topology(levels: [TopologyLevel(name: "zone", labelKey: "topology.kubernetes.io/zone")]),
+            pools: [Shop.pool(isSoldOut ? [near, far] : [far])], blocked: [near.key])
+        #expect(plan.unserved.map(\.reason) == [isSoldOut ? .offeringsExhausted : .stillUnplaced])
+    }
+
     @Test("near the pool's node limit, larger machines are bought, so that all pods fit")
     func limitBinds() throws {
         let boxes = [

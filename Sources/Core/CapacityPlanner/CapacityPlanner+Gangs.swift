@@ -24,9 +24,11 @@ extension CapacityPlanner {
             {
                 refusals.note(gang.pods, blockedBy: member)
             }
-            try self.buy(launches, &available, &trial)
+            let isBought: Bool = try self.buy(launches, &available, &trial)
             // Members above the minimum of an elastic gang may be left over.
-            if gang.isElastic { refusals.note(gang.pods.filter(trial.isPending), .offeringsExhausted) }
+            if gang.isElastic, isBought || launches.hasUnavailableOffering {
+                refusals.note(gang.pods.filter(trial.isPending), .offeringsExhausted)
+            }
         }
     }
 
@@ -113,9 +115,11 @@ extension CapacityPlanner {
     }
 
     /// Makes the best purchase that lets the planner place more members of the gang than before.
+    ///
+    /// - Returns: Whether there is one.
     private func buy(
         _ launches: GangLaunches, _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
-    ) throws(RefusedPlan) {
+    ) throws(RefusedPlan) -> Bool {
         let before: Int = trial.placedCount(of: launches.gang.pods)
         for candidate in launches.candidates.prefix(self.launchTrialLimit) {
             var attempt: PurchaseTrial = trial
@@ -125,7 +129,8 @@ extension CapacityPlanner {
             attempt.dropUnusedNodes()
             available.take(used: attempt.usedNodes)
             trial = attempt
-            return
+            return true
         }
+        return false
     }
 }

@@ -31,6 +31,8 @@ struct GangLaunches {
     private(set) var candidates: [Candidate] = []
     /// Why there are no candidates; nil if there are some.
     private(set) var refusal: UnservedPod.Reason? = .noOfferingFits
+    /// Whether a purchase is no candidate only because its offering is sold out, or beyond a limit.
+    private(set) var hasUnavailableOffering: Bool = false
     /// Pools whose limit does not allow all the nodes that the gang needs.
     private(set) var fullPools: [FullPool] = []
     /// How much of its price an empty bought node counts. If it were free, a gang that loses spot nodes would fill up on
@@ -108,7 +110,7 @@ struct GangLaunches {
         if left.countWithinLimits(of: offering) < count {
             self.fullPools.note(left.fullPool(of: offering, count: count))
         }
-        guard left.isOpen(offering, count: count) else { return }
+        guard left.isOpen(offering, count: count) else { return self.hasUnavailableOffering = true }
         let kept: Double = Self.keptShare * free.keptPrice
         self.candidates.append(
             Candidate(
