@@ -99,12 +99,16 @@ struct Replacements: Sendable {
         let dear: [NodeName] = view.nodesWithCheaperOfferings.filter {
             view.nodes[$0]?.isDrifted == false && !view.cluster.pods(on: $0).contains(where: \.state.repeatsWork)
         }
+        // A waiting pod would take the machine that is bought for its sibling, and leave its own one empty.
+        let growing: Set<StandIn.Workload> = Set(
+            view.launches.busy.filter(\.isUnderWay).flatMap(\.claim.work).flatMap(\.podCounts.keys).map(\.workload))
         for first in drifted.filter({ $0.due <= view.now }).map(\.name) + dear where !seen.contains(first) {
             let nodes = view.nodesRestarting(with: first)
             seen.formUnion(nodes)
             if self.worthRetrying.contains(first) { self.look(at: self.pauseEnds[first]) }
             guard closed.isDisjoint(with: nodes), self.pauseEnds[first] == nil, var workload = view.workload(on: first),
-                !Self.isBeingEvicted(workload, view), !workload.pods.contains(where: \.repeatsWork)
+                !Self.isBeingEvicted(workload, view), !workload.pods.contains(where: \.repeatsWork),
+                workload.isDrifted || growing.isDisjoint(with: workload.pods.map(view.workload))
             else { continue }
             if case let ripe = view.earliestMove(of: workload.pods, on: first), ripe > view.now {
                 self.look(at: ripe)
