@@ -67,4 +67,18 @@ struct NodeLaunchesTests {
             #expect(self.launches.token(of: self.machine) == (now == 60_000 ? "old" : nil))
         }
     }
+
+    @Test("such a claim names the group's other machines, so that the next leader can tell a replacement from them")
+    mutating func orphanInGroup() {
+        var (pool, templates) = (CapacityWorld.pool(), PoolTemplates())
+        pool.replacesLostMachines = true
+        templates.declare([pool])
+        let other = ListedMachine(id: MachineID("other"), offering: CapacityWorld.spot, token: nil)
+        let list = PoolResult.machines([.init(id: self.machine, offering: CapacityWorld.spot, token: "old"), other])
+        for now: Instant in [0, 60_000] {
+            let view = PoolView(cluster: ObservedState(), templates: templates, now: now)
+            self.launches.listed("gpus", list, askedAt: now, view, &self.outbox)
+        }
+        #expect(self.launches["old"]?.claim.unrelatedMachines == [other.id])
+    }
 }

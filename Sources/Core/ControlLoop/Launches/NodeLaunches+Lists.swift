@@ -112,11 +112,11 @@ extension NodeLaunches {
         self.unclaimed.adopted(token)
         self.tombstones.remove(claim: token)
         let machines = (orphan.machines + orphan.lost).sorted { $0.id < $1.id }
-        let claim = LaunchClaim(
+        var claim = LaunchClaim(
             token: token, pool: orphan.pool, offering: orphan.offering, count: machines.count,
             sinceMillis: self.configuration.wallTime(at: view.now).millis, phase: .closing, machines: machines)
+        claim.unrelatedMachines = orphan.unrelatedMachines
         self.table[token] = Launch(claim, view.now)
-        self.table[token]?.unrelatedMachines = orphan.unrelatedMachines
         for machine in orphan.lost { self.lose(machine.id, of: token, view, &outbox) }
     }
 }
