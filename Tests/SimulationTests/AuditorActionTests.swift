@@ -70,6 +70,34 @@ struct AuditorActionTests {
         #expect(Self.finding(whole, by: replica) == nil)
     }
 
+    @Test("a member stays behind only with a later notice, and if the gang can run meanwhile", arguments: [1, 2])
+    func noticeOfMemberThatStays(minMember: Int) {
+        let pods = [Self.pod("a", on: Self.n0, gang: minMember), Self.pod("b", on: Self.n1, gang: minMember)]
+        let replica = Self.replica(pods, minMember: minMember)
+        for noticeMillis: Int64 in [100_000, 300_000] {
+            var auditor = Auditor()
+            auditor.notices = ["a": (pods[0].state, 200_000), "b": (pods[1].state, noticeMillis)]
+            auditor.check(Self.evictions(["a": .replaced(Self.n0)]), of: replica, atMillis: 320_000)
+            #expect((auditor.finding == nil) == (noticeMillis == 300_000 && minMember == 1))
+        }
+    }
+
+    @Test("a preemptor passes another team's higher priority only within its guarantee", arguments: [7, 8])
+    func takeBackOrPreemption(guarantee: Int) throws {
+        let pod = Self.pod("a", on: nil, devices: 8)
+        var placements = try #require(Self.replica([pod]).loop.published)
+        placements.plan.reservations = [
+            Reservation(group: nil, cause: .preemption, places: placements.plan.assignments, awaitedPods: [])
+        ]
+        var policy = QueuePolicy()
+        policy.guarantees = ["ml": guarantee]
+        let entry = QueueEntry(
+            group: nil, pods: [pod.state.key], owner: "ml", priority: 0, deviceCount: 8, waitingSinceSeconds: 0,
+            start: .unknown(.awaitsTermination))
+        let shares = TeamShares(holders: [], policy: policy)
+        #expect(Auditor.holdsByGuarantee(entry, in: placements, shares) == (guarantee == 8))
+    }
+
     // MARK: Releases
 
     @Test("a node given away while a released pod may still hold it", arguments: [(599_000, true), (601_000, false)])
@@ -114,6 +142,26 @@ struct AuditorActionTests {
             auditor.checkStandIns(
                 [Action(id: ActionID(rawValue: 1), kind: kind)], in: placements, .standard, atMillis: 1)
             #expect(auditor.finding?.hasPrefix("ml/a takes the capacity of ml/gang") == true)
+        }
+    }
+
+    @Test("a pod backfills a gang's kept node only with a run time, and while the gang waits for a known end")
+    func backfilledCapacity() throws {
+        let gang = PodGroupKey(namespace: "ml", name: "gang")
+        for (limit, until) in [(60, 100), (60, nil), (nil, 100)] as [(Int64?, Int64?)] {
+            let pod = Self.pod("a", on: nil, devices: 8) { $0.runTime = RunTime(limitSeconds: limit) }
+            var placements = try #require(Self.replica([pod]).loop.published)
+            let place = try #require(placements.plan.assignments.first)
+            let hold = StandIn(for: .gang(gang), because: .lostMember)
+            let standIn = pod.state.standingIn(hold, number: 0, on: place.node, .standard)
+            placements.snapshot = ClusterSnapshot(nodes: Array(placements.snapshot.nodes), pods: [pod.state, standIn])
+            var reservation = Reservation(group: gang, cause: .lostMember, places: [], awaitedPods: [])
+            (reservation.borrowers, reservation.lendsUntilSeconds) = ([pod.state.key], until)
+            placements.plan.reservations = [reservation]
+            var auditor = Auditor()
+            let bind = Action(id: ActionID(rawValue: 1), kind: .bind(Self.target("a"), place))
+            auditor.checkStandIns([bind], in: placements, .standard, atMillis: 1)
+            #expect((auditor.finding == nil) == (limit != nil && until != nil))
         }
     }
 
@@ -208,6 +256,17 @@ struct AuditorActionTests {
         #expect(
             Self.finding(Self.evictions(["a": .gangIncomplete(gang)]), by: replica)
                 == "ml/a is evicted with its gang, which is whole, at 1")
+    }
+
+    @Test("the last member of a broken gang goes without its reason only if its eviction had begun")
+    func restOfBrokenGang() {
+        for reason in [EvictionReason.pinnedWithoutRoom(Self.n0), .preempted(for: Self.key("gone"))] {
+            var replica = Self.replica([Self.pod("a", on: Self.n0, gang: 2)])
+            let actions = Self.evictions(["a": reason])
+            #expect(Self.finding(actions, by: replica) != nil)
+            replica.noteAsked(actions[0])
+            #expect(Self.finding(actions, by: replica) == nil)
+        }
     }
 
     // MARK: Moves for money

@@ -8,15 +8,15 @@ extension Auditor {
     /// One of the staying members that a move of their gang leaves behind. A member that exits during the notice gets a
     /// successor at once, on another node. That one need not move.
     func leftBehind(_ staying: [ObservedPod], by moved: [ObservedPod], of replica: SimulatedReplica) -> PodKey? {
-        // Members that have had their own notice follow at its end. Until then they must be enough to run.
-        if staying.allSatisfy({ self.notices[$0.uid] != nil }),
-            let gang = staying.first?.state.group.flatMap({ replica.view.groups[$0] }), staying.count >= gang.minMember
-        {
-            return nil
-        }
         let peers: [ObservedPod] = moved.filter { $0.state.group == staying.first?.state.group }
         guard let noticed = peers.compactMap({ self.notices[$0.uid]?.atMillis }).min() else {
             return staying.map(\.state.key).min()
+        }
+        // Members that got their notice later follow at its end. Until then they must be enough to run.
+        if staying.allSatisfy({ (self.notices[$0.uid]?.atMillis ?? .min) > noticed }),
+            let gang = staying.first?.state.group.flatMap({ replica.view.groups[$0] }), staying.count >= gang.minMember
+        {
+            return nil
         }
         let exitCount: Int = self.notices.count { uid, notice in
             notice.pod.group == peers[0].state.group && notice.atMillis >= noticed - Self.noticeSpreadMillis

@@ -45,6 +45,7 @@ extension Auditor {
                     continue
                 }
                 if held.cause == .lostMember, Self.takesBack(pod, from: standIn, in: placements, policy) { continue }
+                if Self.backfills(pod, for: held, in: placements.plan) { continue }
                 if held.cause == .newNodes {
                     // What such pods of the same plan leave of the node is of no use to the purchase's work.
                     let passing: [PodState] = placements.plan.assignments.filter { $0.node == name }
@@ -55,6 +56,14 @@ extension Auditor {
                 }
                 self.report("\(target.key) takes the capacity of \(standIn.key) on \(node.name), at \(now)")
             }
+        }
+    }
+
+    /// Whether the pod states its run time, and borrows from a gang that has to wait for other pods to end.
+    private static func backfills(_ pod: PodState, for held: StandIn, in plan: Plan) -> Bool {
+        guard let gang = held.workload.gang, pod.runTime.statedSeconds != nil else { return false }
+        return plan.reservations.contains {
+            $0.group == gang && $0.standIn == nil && $0.lendsUntilSeconds != nil && $0.borrowers.contains(pod.key)
         }
     }
 
@@ -107,17 +116,18 @@ extension Auditor {
 
     /// Whether the entry takes back its guarantee, or is a guaranteed gang that has lost members. Between teams, priority does
     /// not put a reservation ahead of those.
-    private static func holdsByGuarantee(_ entry: QueueEntry, in plan: Plan, _ world: ChaosWorld) -> Bool {
-        guard world.hasTeams else { return false }
-        let shares: TeamShares = world.teamShares
-        return plan.reservations.contains { held in
+    static func holdsByGuarantee(_ entry: QueueEntry, in placements: PublishedPlan, _ shares: TeamShares) -> Bool {
+        placements.plan.reservations.contains { held in
             guard held.cause == .preemption else {
                 return held.cause == .lostMember && held.group == entry.group
                     && !shares.holders.contains { $0.group == entry.group && shares.borrows($0) }
             }
-            return held.places.contains {
-                entry.pods.contains($0.pod) && shares.guaranteed(to: entry.owner, on: shares.model(of: $0.node)) > 0
+            let starting: [PodState] = held.places.filter { entry.pods.contains($0.pod) }.compactMap { place in
+                var pod: PodState? = placements.snapshot.podIndex(of: place.pod).map { placements.snapshot.pods[$0] }
+                pod?.schedulingPhase = .bound(place.node)
+                return pod
             }
+            return !starting.isEmpty && shares.guarantees(starting)
         }
     }
 
@@ -132,8 +142,8 @@ extension Auditor {
             if case .unknown = entry.start { continue }
             let hasStarted = published.plan.groups.contains { $0.group == entry.group && $0.placedCount > 0 }
             let yields: Bool = published.plan.queue.contains {
-                $0.owner != entry.owner && $0.priority < entry.priority
-                    && Self.holdsByGuarantee($0, in: decided.plan, world)
+                world.hasTeams && $0.owner != entry.owner && $0.priority < entry.priority
+                    && Self.holdsByGuarantee($0, in: decided, world.teamShares)
             }
             guard !hasStarted, !yields, !Self.isFirstOnOtherModels(entry, in: published.plan, world),
                 held.isDisjoint(with: entry.pods),

@@ -98,10 +98,11 @@ struct MachineUse {
         }
     }
 
-    /// Whether the order has lost a machine to a pod that no hold keeps off: one of a higher priority, or an ordinary
-    /// one that leaves too little room. Or whether its pods have taken a machine from a lower priority.
+    /// Whether the order or its gang has lost a machine to a pod that no hold keeps off: one of a higher priority, or an
+    /// ordinary one that leaves too little room. Or whether its pods have taken a machine from a lower priority.
     private func hasPassedHold(_ order: Order, token: String, _ world: ChaosWorld) -> Bool {
-        world.cloud.living.contains { machine in
+        let gangs: Set<PodGroupKey> = Set(order.pods.compactMap { world.store.pods[$0]?.state.group })
+        return world.cloud.living.contains { machine in
             let buyers: [PodState] = self.orders[machine.token]?.pods.compactMap { world.store.pods[$0]?.state } ?? []
             guard let priority = buyers.map(\.priority).max(),
                 let node = world.store.nodes[NodeName(machine.id.rawValue)]
@@ -110,7 +111,8 @@ struct MachineUse {
                 !buyers.contains { $0.key == pod.key }
             }
             let higher: [PodKey] = others.filter { $0.state.priority > priority }.map(\.key)
-            guard machine.token == token else { return higher.contains(where: order.pods.contains) }
+            let isOwn: Bool = machine.token == token || !gangs.isDisjoint(with: buyers.compactMap(\.group))
+            guard isOwn else { return higher.contains(where: order.pods.contains) }
             let ordinary: [PodState] = others.filter { !$0.isPlacedByBerth && !$0.state.usesDevices }.map(\.state)
             return !higher.isEmpty || !ordinary.isEmpty && buyers.contains { !node.takes($0, beside: ordinary) }
         }

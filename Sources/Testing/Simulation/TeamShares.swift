@@ -3,7 +3,7 @@ import SchedulingModel
 /// The auditor's own count of who borrows. It shares no code with the planner's.
 struct TeamShares {
     /// The pods that hold devices.
-    let holders: [PodState]
+    var holders: [PodState]
     let policy: QueuePolicy
     var nodes: [NodeName: NodeState] = [:]
     var budgets: [DisruptionBudget] = []
@@ -33,6 +33,16 @@ struct TeamShares {
         return Set(own.map { self.model(of: $0.node) }).contains { model in
             self.pods(of: team, on: model).filter { !gone.contains($0.key) }.cardThousandths
                 > self.guaranteed(to: team, on: model)
+        }
+    }
+
+    /// Whether these pods, with their future nodes, stay within their guarantee. A service goes before its team's jobs.
+    func guarantees(_ starting: [PodState]) -> Bool {
+        var after: TeamShares = self
+        after.holders += starting
+        return starting.filter(\.usesDevices).allSatisfy { pod in
+            pod.fillsGuaranteeFirst(among: after.holders, self.budgets)
+                ? !after.borrowsWithoutJobs(pod) : !after.borrows(pod)
         }
     }
 
