@@ -26,9 +26,10 @@ extension Auditor {
                 continue
             }
             let others = snapshot.pods.filter { $0.node == node.name }
-            // What is kept at a higher priority may be borrowed, and is not kept for a lower one.
+            // What a higher priority takes or reserves is not kept for a lower one.
+            let assigned: Set<PodKey> = Set(placements.plan.assignments.filter { $0.node == name }.map(\.pod))
             let higher = snapshot.pods.filter {
-                $0.node == nil && $0.nominatedNode == node.name && $0.priority > pod.priority
+                $0.node == nil && ($0.nominatedNode == name || assigned.contains($0.key)) && $0.priority > pod.priority
             }
             for standIn in snapshot.pods where standIn.nominatedNode == node.name {
                 guard let held = standIn.standIn else { continue }
@@ -48,9 +49,9 @@ extension Auditor {
                 if Self.backfills(pod, for: held, in: placements.plan) { continue }
                 if held.cause == .newNodes {
                     // What such pods of the same plan leave of the node is of no use to the purchase's work.
-                    let passing: [PodState] = placements.plan.assignments.filter { $0.node == name }
-                        .compactMap { snapshot.podIndex(of: $0.pod).map { snapshot.pods[$0] } }
-                        .filter { Self.mayPassPurchase($0, in: placements, policy) }
+                    let passing: [PodState] = snapshot.pods.filter {
+                        assigned.contains($0.key) && Self.mayPassPurchase($0, in: placements, policy)
+                    }
                     if Self.mayPassPurchase(pod, in: placements, policy) { continue }
                     if !node.takes(standIn, beside: others + passing) { continue }
                 }
