@@ -169,6 +169,9 @@ extension PlanningCycle {
             found == nil || isOvertaken || !self.reservations.trying(on: &self.state) { search.succeeds(on: own, &$0) }
         guard isDisplaced, !nodes.isEmpty, self.holds.searchesLeft > 0 else { return found }
         var searchesLeft = self.holds.searchesLeft
+        // A failure on some of the nodes says nothing about an equal workload that may use all.
+        let shared: RefusedWorkloads = self.holds.hopeless
+        defer { if search.allowed != nil { self.holds.hopeless = shared } }
         _ = self.holds.hopeless.attempt(search.unit, in: &self.state) { [reservations = self.reservations] state in
             searchesLeft -= 1
             found = reservations.trying(on: &state) { search.run(on: nodes, &$0) } ?? found
