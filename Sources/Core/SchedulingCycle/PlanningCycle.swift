@@ -111,7 +111,16 @@ struct PlanningCycle {
         let tiers = borrowers.admit(units, priority: priority) { !$0.ticket.outranksGuarantees && !self.isForeign($0) }
         return tiers.flatMap { tier in
             if tiers.count > 1 { self.extraMembers.removeAll() }
-            return self.placedBeyondGuarantees(self.placingConfined(tier))
+            // A deferred job still goes before the capacity that is kept for lower priorities.
+            let lower: [NodeHolds.Hold] = self.holds.all.filter {
+                $0.standIn != nil && $0.unit.priority < tier.first?.priority ?? .min
+            }
+            var waiting: [DemandUnit] = []
+            _ = self.lifting(lower) { cycle in
+                waiting = cycle.placedBeyondGuarantees(cycle.placingConfined(tier))
+                return waiting.isEmpty
+            }
+            return waiting
         }
     }
 

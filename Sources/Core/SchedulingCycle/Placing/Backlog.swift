@@ -177,9 +177,13 @@ struct Backlog: Sendable {
         return taken
     }
 
-    /// The oldest workload with devices of each form.
-    var oldestTickets: [(priority: Int, ticket: QueueTicket)] {
-        self.queues.map { (Int($0.priority), $1.byAge[0].ticket) }.filter { $0.ticket.thousandths > 0 }
+    /// The oldest workload of each form, if it has devices and is included.
+    func oldestTickets(where isIncluded: (Workload) -> Bool) -> [(priority: Int, ticket: QueueTicket)] {
+        self.queues.compactMap { form, queue in
+            let oldest: Entry = queue.byAge[0]
+            return oldest.ticket.thousandths > 0 && isIncluded(oldest.workload)
+                ? (Int(form.priority), oldest.ticket) : nil
+        }
     }
 
     /// The next time at which the oldest workload of a form gains a right by waiting.

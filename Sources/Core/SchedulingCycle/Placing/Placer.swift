@@ -285,7 +285,12 @@ package struct Placer: Sendable {
         var memory = self.keeper.memory
         (memory.shares, memory.evictableCounts) = (self.shares, self.evictableCounts)
         memory.victimBounds = self.victimBounds
-        if !rules.policy.guarantees.isEmpty { memory.backlog = self.backlog.oldestTickets }
+        if !rules.policy.guarantees.isEmpty {
+            memory.backlog = self.backlog.oldestTickets { workload in
+                foreignPods.isEmpty
+                    || !self.directory.unboundPods(of: workload).contains { foreignPods.contains($0.key) }
+            }
+        }
         if self.active.contains(where: \.isGang) { self.state.prepareForGangs() }
         if memory.isSettled, foreignPods.isEmpty, let known = self.resting?.round(for: self.active, atSeconds: now),
             known.plan.reservations == memory.reservations
