@@ -153,19 +153,18 @@ struct PurchaseTests {
         #expect(Set(plan.unserved.map(\.reason)) == [.offeringsExhausted])
     }
 
-    @Test(
-        "an extra member that only its gang's zone could serve is told whether that is sold out",
-        arguments: [true, false])
-    func extraMemberInZone(isSoldOut: Bool) throws {
+    @Test("a member that needs its gang's zone is told whether that is sold out", arguments: ["b", "c"], [1, 2])
+    func memberInZone(soldOut: String, minMember: Int) throws {
         var (pods, group) = self.gang(2, gpus: 8, axis: .level(0))
-        (pods[0].schedulingPhase, group.minMember) = (.bound(NodeName("n")), 1)
-        let near = Shop.offering("box-8", price: 6_000_000, gpus: 8, zone: "b", path: ["b"])
+        (pods[0].schedulingPhase, group.minMember) = (.bound(NodeName("n")), minMember)
+        let gone = Shop.offering("box-8", price: 6_000_000, gpus: 8, zone: soldOut, path: [soldOut])
         let far = Shop.offering("box-8", price: 6_000_000, gpus: 8, path: ["a"])
         let plan = try Shop.purchases(
-            pods: pods, groups: [group], nodes: [.gpu("n", count: 8, path: ["b"])],
+            pods: pods, groups: [group],
+            nodes: [.gpu("n", count: 8, path: ["b"], labels: ["topology.kubernetes.io/zone": "b"])],
             topology: Topology(levels: [TopologyLevel(name: "zone", labelKey: "topology.kubernetes.io/zone")]),
-            pools: [Shop.pool(isSoldOut ? [near, far] : [far])], blocked: [near.key])
-        #expect(plan.unserved.map(\.reason) == [isSoldOut ? .offeringsExhausted : .stillUnplaced])
+            pools: [Shop.pool([gone, far])], blocked: [gone.key])
+        #expect(plan.unserved.map(\.reason) == [soldOut == "b" ? .offeringsExhausted : .stillUnplaced])
     }
 
     @Test("near the pool's node limit, larger machines are bought, so that all pods fit")

@@ -75,7 +75,7 @@ struct CapacityDemand {
             let pods = members.compactMap { snapshot.podIndex(of: $0.pod) }.sorted()
             let known = placed[key] ?? PlacedMembers()
             var gang = Gang(
-                key: key, pods: pods, requiredAxes: Self.requiredAxes(of: key, in: snapshot), zones: known.zones,
+                key: key, pods: pods, requiredAxes: snapshot.group(key)?.requiredAxes ?? [], zones: known.zones,
                 terms: terms(pods))
             gang.workerAxes = Self.workerAxes(of: pods, below: key, in: snapshot)
             gang.workerZones = known.workerZones
@@ -116,12 +116,7 @@ struct CapacityDemand {
             )
         }
         let shared: [PodGroupKey] = paths.first?.filter { group in paths.allSatisfy { $0.contains(group) } } ?? []
-        return shared.flatMap { Self.requiredAxes(of: $0, in: snapshot) }
-    }
-
-    private static func requiredAxes(of key: PodGroupKey, in snapshot: ClusterSnapshot) -> [TopologyAxis] {
-        guard let group = snapshot.group(key) else { return [] }
-        return group.topology.filter(\.isRequired).map(\.axis) + (group.exclusiveAxis.map { [$0] } ?? [])
+        return shared.flatMap { snapshot.group($0)?.requiredAxes ?? [] }
     }
 }
 

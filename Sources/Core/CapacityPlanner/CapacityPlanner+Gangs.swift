@@ -26,7 +26,7 @@ extension CapacityPlanner {
             }
             let isBought: Bool = try self.buy(launches, &available, &trial)
             // Members above the minimum of an elastic gang may be left over.
-            if gang.isElastic, isBought || launches.hasUnavailableOffering {
+            if gang.isElastic && isBought || launches.hasUnavailableOffering {
                 refusals.note(gang.pods.filter(trial.isPending), .offeringsExhausted)
             }
         }

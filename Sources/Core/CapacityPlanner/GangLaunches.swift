@@ -31,7 +31,7 @@ struct GangLaunches {
     private(set) var candidates: [Candidate] = []
     /// Why there are no candidates; nil if there are some.
     private(set) var refusal: UnservedPod.Reason? = .noOfferingFits
-    /// Whether a purchase is no candidate only because its offering is sold out, or beyond a limit.
+    /// Whether an offering in a zone of the running members is sold out, or beyond a limit. Reservations do not count.
     private(set) var hasUnavailableOffering: Bool = false
     /// Pools whose limit does not allow all the nodes that the gang needs.
     private(set) var fullPools: [FullPool] = []
@@ -110,7 +110,11 @@ struct GangLaunches {
         if left.countWithinLimits(of: offering) < count {
             self.fullPools.note(left.fullPool(of: offering, count: count))
         }
-        guard left.isOpen(offering, count: count) else { return self.hasUnavailableOffering = true }
+        guard left.isOpen(offering, count: count) else {
+            let key: OfferingKey = left.offerings[offering].key
+            if key.capacityType != .reserved, self.gang.zones.contains(key.zone) { self.hasUnavailableOffering = true }
+            return
+        }
         let kept: Double = Self.keptShare * free.keptPrice
         self.candidates.append(
             Candidate(

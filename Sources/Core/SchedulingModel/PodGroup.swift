@@ -80,4 +80,9 @@ extension PodGroup {
 
     /// An axis on which all members must be in one domain.
     package var requiredAxis: TopologyAxis? { self.topology.first(where: \.isRequired)?.axis ?? self.exclusiveAxis }
+
+    /// The axes on which all members must share one domain.
+    package var requiredAxes: [TopologyAxis] {
+        self.topology.filter(\.isRequired).map(\.axis) + (self.exclusiveAxis.map { [$0] } ?? [])
+    }
 }

@@ -35,11 +35,14 @@ extension PlanningCycle {
         guard case .group(let top) = unit.subject else { return true }
         let (tree, nodeByPod) = (self.state.groups, Dictionary(places.map { ($0.pod, $0.node) }) { $1 })
         return tree.subtree(of: top).allSatisfy { group in
-            guard let axis = tree.groups[group].requiredAxis else { return true }
-            let nodes: [NodeState] = tree.pods(below: group).compactMap { nodeByPod[$0] }.map {
-                self.snapshot.nodes[$0]
+            tree.groups[group].requiredAxes.allSatisfy { axis in
+                let (members, nodes) = (tree.pods(below: group), self.snapshot.nodes)
+                let new: [Int] = members.compactMap { nodeByPod[$0] }
+                let used: [Int] = members.compactMap(self.state.node(of:))
+                let domains: Set<TopologyDomain> = Set(
+                    (used.isEmpty ? new.prefix(1) : used[...]).map { nodes[$0].domain(on: axis) })
+                return new.allSatisfy { nodes[$0].isLabeled(for: axis) && domains.contains(nodes[$0].domain(on: axis)) }
             }
-            return nodes.allSatisfy { $0.isLabeled(for: axis) && $0.domain(on: axis) == nodes[0].domain(on: axis) }
         }
     }
 
