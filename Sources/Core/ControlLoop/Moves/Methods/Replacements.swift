@@ -101,7 +101,8 @@ struct Replacements: Sendable {
         }
         // A waiting pod would take the machine that is bought for its sibling, and leave its own one empty.
         let growing: Set<StandIn.Workload> = Set(
-            view.launches.busy.filter(\.isUnderWay).flatMap(\.claim.work).flatMap(\.podCounts.keys).map(\.workload))
+            view.launches.busy.filter { $0.isUnderWay && view.now < view.launches.joinDeadline($0) }
+                .flatMap(\.claim.work).flatMap(\.podCounts.keys).map(\.workload))
         for first in drifted.filter({ $0.due <= view.now }).map(\.name) + dear where !seen.contains(first) {
             let nodes = view.nodesRestarting(with: first)
             seen.formUnion(nodes)
