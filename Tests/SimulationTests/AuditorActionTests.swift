@@ -145,23 +145,23 @@ struct AuditorActionTests {
         }
     }
 
-    @Test("a pod backfills a gang's kept node only with a run time, and while the gang waits for a known end")
+    @Test("a pod backfills a gang's kept node only if it ends before the gang can start")
     func backfilledCapacity() throws {
         let gang = PodGroupKey(namespace: "ml", name: "gang")
-        for (limit, until) in [(60, 100), (60, nil), (nil, 100)] as [(Int64?, Int64?)] {
+        for (limit, until) in [(60, 100), (600, 100), (60, nil), (nil, 100)] as [(Int64?, Int64?)] {
             let pod = Self.pod("a", on: nil, devices: 8) { $0.runTime = RunTime(limitSeconds: limit) }
             var placements = try #require(Self.replica([pod]).loop.published)
             let place = try #require(placements.plan.assignments.first)
             let hold = StandIn(for: .gang(gang), because: .lostMember)
             let standIn = pod.state.standingIn(hold, number: 0, on: place.node, .standard)
             placements.snapshot = ClusterSnapshot(nodes: Array(placements.snapshot.nodes), pods: [pod.state, standIn])
-            var reservation = Reservation(group: gang, cause: .lostMember, places: [], awaitedPods: [])
-            (reservation.borrowers, reservation.lendsUntilSeconds) = ([pod.state.key], until)
+            var reservation = Reservation(group: gang, cause: .lostMember, places: [place], awaitedPods: [])
+            reservation.lendsUntilSeconds = until
             placements.plan.reservations = [reservation]
             var auditor = Auditor()
             let bind = Action(id: ActionID(rawValue: 1), kind: .bind(Self.target("a"), place))
             auditor.checkStandIns([bind], in: placements, .standard, atMillis: 1)
-            #expect((auditor.finding == nil) == (limit != nil && until != nil))
+            #expect((auditor.finding == nil) == (limit == 60 && until != nil))
         }
     }
 

@@ -46,7 +46,7 @@ extension Auditor {
                     continue
                 }
                 if held.cause == .lostMember, Self.takesBack(pod, from: standIn, in: placements, policy) { continue }
-                if Self.backfills(pod, for: held, in: placements.plan) { continue }
+                if Self.backfills(pod, on: name, for: held, in: placements) { continue }
                 if held.cause == .newNodes {
                     // What such pods of the same plan leave of the node is of no use to the purchase's work.
                     let passing: [PodState] = snapshot.pods.filter {
@@ -60,11 +60,14 @@ extension Auditor {
         }
     }
 
-    /// Whether the pod states its run time, and borrows from a gang that has to wait for other pods to end.
-    private static func backfills(_ pod: PodState, for held: StandIn, in plan: Plan) -> Bool {
-        guard let gang = held.workload.gang, pod.runTime.statedSeconds != nil else { return false }
-        return plan.reservations.contains {
-            $0.group == gang && $0.standIn == nil && $0.lendsUntilSeconds != nil && $0.borrowers.contains(pod.key)
+    /// Whether the gang has reserved the node while it waits for other pods, and the pod ends no later than those.
+    private static func backfills(
+        _ pod: PodState, on node: NodeName, for held: StandIn, in placements: PublishedPlan
+    ) -> Bool {
+        guard let gang = held.workload.gang, let seconds = pod.runTime.statedSeconds else { return false }
+        let end: Int64 = placements.atMillis / 1000 + seconds
+        return placements.plan.reservations.contains {
+            $0.group == gang && $0.standIn == nil && $0.nodes.contains(node) && end <= $0.lendsUntilSeconds ?? .min
         }
     }
 

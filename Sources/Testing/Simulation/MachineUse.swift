@@ -110,9 +110,12 @@ struct MachineUse {
             let others: [SimulatedStore.Pod] = world.store.workPods(on: node.name).filter { pod in
                 !buyers.contains { $0.key == pod.key }
             }
-            let higher: [PodKey] = others.filter { $0.state.priority > priority }.map(\.key)
-            let isOwn: Bool = machine.token == token || !gangs.isDisjoint(with: buyers.compactMap(\.group))
-            guard isOwn else { return higher.contains(where: order.pods.contains) }
+            let higher: [PodState] = others.map(\.state).filter { $0.priority > priority }
+            guard machine.token == token else {
+                let members: [PodState] = buyers.filter { $0.group.map(gangs.contains) ?? false }
+                return higher.contains { order.pods.contains($0.key) }
+                    || !higher.isEmpty && members.contains { !node.takes($0, beside: higher) }
+            }
             let ordinary: [PodState] = others.filter { !$0.isPlacedByBerth && !$0.state.usesDevices }.map(\.state)
             return !higher.isEmpty || !ordinary.isEmpty && buyers.contains { !node.takes($0, beside: ordinary) }
         }
