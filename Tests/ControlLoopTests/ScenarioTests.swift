@@ -38,4 +38,15 @@ struct ScenarioTests {
             ])
         #expect(transcript.text == events + "0s place p on a\n")
     }
+
+    @Test(
+        "a line that would test nothing is an error",
+        arguments: [
+            "start\nend p", "start\nnotice m", "start\nlose m", "start\nexplain p", "start\npod p on=n",
+            "start\npass -5",
+            "start\npass \(Int64.max)", "start\npod p gpus=\(Int.max)", "start\npool forbids=x", "node a",
+        ])
+    func wrongLine(events: String) {
+        #expect(throws: (any Error).self) { try Transcript(running: events + "\n----\n", file: "f") }
+    }
 }

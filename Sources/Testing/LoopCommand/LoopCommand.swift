@@ -54,7 +54,9 @@ struct LoopCommand: ParsableCommand {
 
         private static func problems(in file: String) -> [String] {
             do {
-                return try Transcript.run(URL(filePath: file)).differences.map(\.description)
+                let transcript: Transcript = try Transcript.run(URL(filePath: file))
+                return transcript.differences.map(\.description)
+                    + (transcript.isRewritten ? ["\(file) now has the actual actions"] : [])
             } catch let error as CocoaError {
                 return ["\(file): \(error.localizedDescription)"]
             } catch {

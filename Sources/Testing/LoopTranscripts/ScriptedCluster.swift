@@ -7,7 +7,7 @@ import SchedulingModel
 /// except launches, which the scenario answers. The background work takes no time, unless the scenario delays it.
 struct ScriptedCluster: LoopWorld {
     var loop = ControlLoop(configuration: .controller)
-    private var startCount = 0
+    private(set) var startCount = 0
     private var now: Int64 = 0
     private var version: UInt64 = 0
     private var nodes: [NodeName: NodeState] = [:]
@@ -45,13 +45,18 @@ struct ScriptedCluster: LoopWorld {
         case "start": try self.start(&line)
         case "delay", "finish": try self.readAnalysis(&line)
         case "pass":
-            guard let seconds = Int64(try line.name()) else { throw line.error("expected seconds") }
+            guard let seconds = Int64(try line.name()), (0...Int64(ScenarioLine.countLimit)).contains(seconds) else {
+                throw line.error("expected 0 to \(ScenarioLine.countLimit) seconds")
+            }
             self.pass(until: self.now + seconds * 1000)
         case "pool":
             self.pools = [
-                SamplePool.pool(maxNodes: try line.integer("max") ?? 10, minNodes: try line.integer("min") ?? 0)
+                SamplePool.pool(maxNodes: try line.count("max") ?? 10, minNodes: try line.count("min") ?? 0)
             ]
-            if let reason = try line.value("forbids").flatMap(NodeDisruptionBudget.Reason.init) {
+            if let text = try line.value("forbids") {
+                guard let reason = NodeDisruptionBudget.Reason(rawValue: text) else {
+                    throw line.error("unknown reason")
+                }
                 self.pools[0].disruptionBudgets = [NodeDisruptionBudget(limit: .count(0))]
                 self.pools[0].disruptionBudgets[0].reasons = [reason]
             }
@@ -77,8 +82,8 @@ struct ScriptedCluster: LoopWorld {
             if line.flag("early") {
                 node.labels["node.kubernetes.io/instance-type"] = SamplePool.spot.instanceType
                 node.labels["karpenter.sh/capacity-type"] = "spot"
-                (node.creationSeconds, node.devicePools) = (self.wallSeconds, [])
-                node.allocatable[.nvidiaGPU] = 0
+                node.creationSeconds = self.wallSeconds
+                if !line.flag("complete") { (node.devicePools, node.allocatable[.nvidiaGPU]) = ([], 0) }
             }
             self.put(node)
             guard line.flag("bought") else { return }
@@ -98,7 +103,7 @@ struct ScriptedCluster: LoopWorld {
             self.put(node)
         case "drain":
             guard var node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
-            let time: Int64? = try line.integer("in").map { self.wallSeconds + Int64($0) }
+            let time: Int64? = try line.count("in").map { self.wallSeconds + Int64($0) }
             node.drainSeconds = line.flag("undo") ? nil : time ?? NodeDeparture.whenFree
             self.put(node)
         case "pause", "resume":
@@ -106,21 +111,19 @@ struct ScriptedCluster: LoopWorld {
             self.isPaused = line.verb == "pause"
             self.loop.use(isPaused: self.isPaused, atMillis: self.now)
         case "ready":
-            guard var pod = self.pods[PodKey(namespace: "ml", name: try line.name())] else {
-                throw line.error("unknown pod")
-            }
+            var pod: ObservedPod = try self.knownPod(&line)
             pod.state.replica?.isReady = true
             self.put(pod)
-        case "lose": self.remove(MachineID(try line.name()))
+        case "lose": self.remove(try self.knownMachine(&line))
         case "gang":
             let key = PodGroupKey(namespace: "ml", name: try line.name())
-            let size = try line.integer("min") ?? 1
+            let size = try line.count("min") ?? 1
             var gang = PodGroup(key: key, minMember: size, desiredMembers: size)
-            gang.spareNodes = try line.integer("spares") ?? 0
+            gang.spareNodes = try line.count("spares") ?? 0
             self.groups.append(gang)
             self.events += self.groups.suffix(1).map(Event.groupChanged)
         case "pod": try self.readPod(&line)
-        case "end": self.remove(PodKey(namespace: "ml", name: try line.name()))
+        case "end": self.remove(try self.knownPod(&line).state.key)
         case "crash", "succeed":
             self.settle()
             let key = PodKey(namespace: "ml", name: try line.name())
@@ -129,24 +132,22 @@ struct ScriptedCluster: LoopWorld {
             self.loop.receive(
                 OwnerUpdate(podEnds: [key: line.verb == "crash" ? .lost : .succeeded]), atMillis: self.now)
             self.remove(key)
-        case "owner": self.put(owner: try line.name(), wanting: try line.integer("wants"))
+        case "owner": self.put(owner: try line.name(), wanting: try line.count("wants"))
         case "cancel": self.put(owner: try line.name(), wanting: 0)
         case "delete":
-            guard var pod = self.pods[PodKey(namespace: "ml", name: try line.name())] else {
-                throw line.error("unknown pod")
-            }
+            var pod: ObservedPod = try self.knownPod(&line)
             (pod.state.isTerminating, pod.terminatesBySeconds) = (true, self.wallSeconds + Int64(pod.graceSeconds))
             self.put(pod)
         case "lead": self.events.append(.leadershipGained)
-        case "quota": self.loop.use(quotaRoom: ["ml": [.nvidiaGPU: Int64(try line.integer("room") ?? 0)]])
+        case "quota": self.loop.use(quotaRoom: ["ml": [.nvidiaGPU: Int64(try line.count("room") ?? 0)]])
         case "explain":
             self.settle()
-            let key = PodKey(namespace: "ml", name: try line.name())
+            let key: PodKey = try self.knownPod(&line).state.key
             self.note("\(key.name) " + (self.loop.published?.moveObstacles[key].map { "stays: \($0)" } ?? "may move"))
         case "queue": self.noteQueue()
         case "notice":
-            let machine = MachineID(try line.name())
-            let time = self.loop.configuration.epochMillis + self.now + Int64(try line.integer("in") ?? 120) * 1000
+            let machine: MachineID = try self.knownMachine(&line)
+            let time = self.loop.configuration.epochMillis + self.now + Int64(try line.count("in") ?? 120) * 1000
             self.events.append(.noticed(InterruptionNotice(machine: machine, atMillis: time)))
         case "launched":
             guard !self.openLaunches.isEmpty else { throw line.error("no launch is open") }
@@ -156,6 +157,23 @@ struct ScriptedCluster: LoopWorld {
             self.events.append(.poolFinished(id, machines.isEmpty ? .refused(.noCapacity) : .launched(machines)))
         default: throw line.error("unknown verb")
         }
+    }
+
+    private func knownPod(_ line: inout ScenarioLine) throws(ScenarioError) -> ObservedPod {
+        guard let pod = self.pods[PodKey(namespace: "ml", name: try line.name())] else {
+            throw line.error("unknown pod")
+        }
+        return pod
+    }
+
+    private func knownMachine(_ line: inout ScenarioLine) throws(ScenarioError) -> MachineID {
+        let name: String = try line.name()
+        guard self.knows(name) else { throw line.error("unknown machine") }
+        return MachineID(name)
+    }
+
+    private func knows(_ machine: String) -> Bool {
+        self.nodes[NodeName(machine)] != nil || self.machines.contains { $0.id.rawValue == machine }
     }
 
     private mutating func readAnalysis(_ line: inout ScenarioLine) throws(ScenarioError) {
@@ -171,7 +189,8 @@ struct ScriptedCluster: LoopWorld {
     private mutating func readPod(_ line: inout ScenarioLine) throws(ScenarioError) {
         let name = try line.name()
         var state = PodState.gpu(
-            name, count: try line.integer("gpus") ?? 8, on: try line.value("on"), group: try line.value("gang"))
+            name, count: try line.count("gpus") ?? 8, on: try line.value("on"), group: try line.value("gang"))
+        if let node = state.node, !self.knows(node.rawValue) { throw line.error("unknown node") }
         state.labels = ["app": try line.value("app") ?? name]
         state.controllerName = try line.value("app")
         state.labels["team"] = try line.value("team")
@@ -181,18 +200,19 @@ struct ScriptedCluster: LoopWorld {
             (state.stopCost, state.runTime.isService) = (StopCost(.replica), true)
             state.replica = Replica(service: service, isReady: state.node != nil)
         }
+        if line.flag("host-port") { state.constraints.hostPorts = [HostPort(port: 9100)] }
         if line.flag("repeats") { state.stopCost = StopCost(.noCheckpoints) }
-        if let count = try line.integer("retries") {
+        if let count = try line.count("retries") {
             state.jobRetries = JobRetries(job: state.controller.name, evictionsLeft: count)
         }
         if line.flag("suspends") { state.stopCost.suspension = state.group == nil ? .ofOnePod : .ofGang }
         if line.flag("bare") { state.stopCost = StopCost(.noController) }
         (state.refusesDisruption, state.stopCost.hasConsent) = (line.flag("protected"), line.flag("consents"))
-        if let queued = try line.integer("queued") { state.runTime.queuedSeconds = self.wallSeconds - Int64(queued) }
-        state.priority = Int32(try line.integer("priority") ?? 0)
-        if let waited = try line.integer("waited") { state.creationSeconds = self.wallSeconds - Int64(waited) }
-        state.runTime.limitSeconds = try line.integer("limit").map(Int64.init)
-        state.runTime.estimateSeconds = try line.integer("run-time").map(Int64.init)
+        if let queued = try line.count("queued") { state.runTime.queuedSeconds = self.wallSeconds - Int64(queued) }
+        state.priority = Int32(clamping: try line.integer("priority") ?? 0)
+        if let waited = try line.count("waited") { state.creationSeconds = self.wallSeconds - Int64(waited) }
+        state.runTime.limitSeconds = try line.count("limit").map(Int64.init)
+        state.runTime.estimateSeconds = try line.count("run-time").map(Int64.init)
         if state.node != nil, state.runTime.isStated { state.runTime.startSeconds = self.wallSeconds }
         if let node = try line.value("selects") { state.constraints.nodeSelector["kubernetes.io/hostname"] = node }
         if let scheduler = try line.value("scheduler") { state.schedulingPhase = .foreignScheduler(scheduler) }
@@ -206,7 +226,7 @@ struct ScriptedCluster: LoopWorld {
         if let gang = try line.value("launches") {
             pod.launcher = Launcher(of: PodGroupKey(namespace: "ml", name: gang), isFailing: line.flag("failing"))
         }
-        pod.graceSeconds = UInt16(try line.integer("grace") ?? 0)
+        pod.graceSeconds = UInt16(try line.count("grace") ?? 0)
         pod.owner = OwnerKey(namespace: "ml", name: state.group?.name ?? state.controller.name)
         pod.followsMove = line.flag("follows-move")
         pod.restartsWithGang = line.flag("restarts-with-gang")
@@ -231,13 +251,13 @@ struct ScriptedCluster: LoopWorld {
         self.startCount += 1
         var configuration = SamplePool.configuration(from: .controller.ofController)
         configuration.health.repairs = line.flag("repairs")
-        configuration.health.maxSpares = try line.integer("max-spares")
+        configuration.health.maxSpares = try line.count("max-spares")
         if line.flag("moves") { configuration.planner.queue.moves = .enabled }
-        configuration.planner.queue.minRunSeconds = Int64(try line.integer("min-run") ?? 0)
+        configuration.planner.queue.minRunSeconds = Int64(try line.count("min-run") ?? 0)
         for team in ["a", "b", "c"] {
-            configuration.planner.queue.guarantees[team] = try line.integer(team)
+            configuration.planner.queue.guarantees[team] = try line.count(team)
             for model in ["H100", "H100-80GB", "L4"] {
-                guard let count = try line.integer("\(team)-\(model)") else { continue }
+                guard let count = try line.count("\(team)-\(model)") else { continue }
                 configuration.planner.queue.guarantee(count, of: model, to: team)
             }
         }
@@ -396,5 +416,18 @@ struct ScriptedCluster: LoopWorld {
         }
         self.note(action.kind.brief)
         self.events.append(.poolFinished(action.id, result))
+    }
+}
+
+extension ScenarioLine {
+    /// About three years in seconds. No sum or product of such numbers overflows.
+    fileprivate static let countLimit: Int = 100_000_000
+
+    fileprivate mutating func count(_ key: String) throws(ScenarioError) -> Int? {
+        guard let number = try self.integer(key) else { return nil }
+        guard (0...Self.countLimit).contains(number) else {
+            throw self.error("\(key): expected 0 to \(Self.countLimit)")
+        }
+        return number
     }
 }

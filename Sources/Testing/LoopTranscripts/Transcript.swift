@@ -20,6 +20,9 @@ package struct Transcript {
     package private(set) var differences: [Difference] = []
     private var blocks: [String] = []
 
+    /// Whether `run` has written the actual actions into the file.
+    package private(set) var isRewritten: Bool = false
+
     /// The scenario with the actual actions in place of the expected ones.
     package var text: String { self.blocks.joined(separator: "\n") }
 
@@ -43,14 +46,16 @@ package struct Transcript {
             self.blocks.append((lines[...end] + actual).joined(separator: "\n") + "\n")
             number += lines.count + 1
         }
+        if cluster.startCount == 0 { throw ScenarioError(file: file, line: 1, message: "no line says start") }
     }
 
     /// Runs a file. If `BERTH_REWRITE_SCENARIOS=1` is set, also writes the actual actions into it.
     package static func run(_ file: URL) throws -> Transcript {
         let text: String = try String(contentsOf: file, encoding: .utf8)
-        let transcript: Transcript = try Transcript(running: text, file: file.lastPathComponent)
+        var transcript: Transcript = try Transcript(running: text, file: file.lastPathComponent)
         if ProcessInfo.processInfo.environment["BERTH_REWRITE_SCENARIOS"] == "1" {
             try Data(transcript.text.utf8).write(to: file)
+            transcript.isRewritten = transcript.text != text
         }
         return transcript
     }
