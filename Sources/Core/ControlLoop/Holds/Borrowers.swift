@@ -54,8 +54,13 @@ extension ClusterView {
 
     private func isKeptAway(_ pod: ObservedPod, from node: NodeName, by nominees: [ObservedPod]) -> Bool {
         guard let state = self.nodes[node] else { return false }
-        return nominees.contains { $0.state.priority >= pod.state.priority }
-            && !FreeCapacity(on: state, beside: self.pods(on: node) + nominees).covers(pod.state)
+        let rivals: [PodState] = nominees.map(\.state).filter { $0.priority >= pod.state.priority }
+        // kube-scheduler also counts the host ports and anti-affinity of nominated pods.
+        let mayConflict: Bool = rivals.contains {
+            $0.hasHostPorts && pod.state.hasHostPorts || $0.keepsOthersAway || pod.state.keepsOthersAway
+        }
+        return mayConflict
+            || !rivals.isEmpty && !FreeCapacity(on: state, beside: self.pods(on: node) + nominees).covers(pod.state)
     }
 
     private func mayBind(released pod: ObservedPod, to node: NodeName, _ now: Instant) -> Bool {
