@@ -12,9 +12,18 @@ struct Nominations: Sendable {
     /// The nominations that the watch has shown.
     private var shown: [PodKey: NodeName] = [:]
 
+    /// When each pod will have paid off its recent writes, at `paceMillis` each.
+    private var paidOff: [PodKey: Instant] = [:]
+
+    /// A reservation may move with each plan. After `burstCount` writes in a row, a pod gets one in this time.
+    private static let paceMillis: Int64 = 2000
+    private static let burstCount: Int64 = 5
+
     subscript(pod: PodKey) -> NodeName? { self.nodes[pod] }
 
-    mutating func forget(_ pod: PodKey) { (self.nodes[pod], self.writes[pod], self.shown[pod]) = (nil, nil, nil) }
+    mutating func forget(_ pod: PodKey) {
+        (self.nodes[pod], self.writes[pod], self.shown[pod], self.paidOff[pod]) = (nil, nil, nil, nil)
+    }
 
     /// Replaces all nominations, and writes those that the pods do not show.
     ///
@@ -39,12 +48,17 @@ struct Nominations: Sendable {
             let wanted: NodeName? = self.nodes[key]
             guard pod.state.nominatedNode != wanted, self.writes[key]?.isFree(view.now) ?? true else { continue }
             if writtenOnce.contains(key), wanted != nil, self.shown[key] == wanted { continue }
-            if let owner = pod.standInOwner {
-                outbox.pass(.nominate(wanted), on: pod, to: owner)
-            } else {
-                self.writes[key, default: RetryState()].begin(outbox.ask(.nominate(pod.target, wanted), view.now))
-            }
+            self.write(wanted, to: pod, &outbox, view.now)
         }
+    }
+
+    private mutating func write(_ node: NodeName?, to pod: ObservedPod, _ outbox: inout Outbox, _ now: Instant) {
+        let (key, paidOff) = (pod.state.key, max(now, self.paidOff[pod.state.key] ?? now))
+        let earliest: Instant = paidOff - (Self.burstCount - 1) * Self.paceMillis
+        guard earliest <= now else { return self.writes[key, default: RetryState()].retryMillis = earliest }
+        self.paidOff[key] = paidOff + Self.paceMillis
+        if let owner = pod.standInOwner { return outbox.pass(.nominate(node), on: pod, to: owner) }
+        self.writes[key, default: RetryState()].begin(outbox.ask(.nominate(pod.target, node), now))
     }
 
     /// Whether Berth may write or remove the pod's nomination (`status.nominatedNodeName`).
