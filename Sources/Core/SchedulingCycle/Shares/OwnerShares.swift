@@ -54,9 +54,11 @@ struct OwnerShares: Sendable {
     /// Adds or removes a pod, whether or not it has a node yet.
     mutating func count(placed pod: PodState, sign: Int) {
         guard self.policy.order == .fair else { return }
+        // The job for which Kueue has reserved nodes may be stoppable, so no replica yields in its place.
         self.add(
             sign * pod.cardThousandths, to: self.policy.owner(of: pod),
-            isFirm: !self.policy.guarantees.isEmpty && !pod.yieldsToGuarantees && !pod.isBriefJob)
+            isFirm: !self.policy.guarantees.isEmpty && !pod.yieldsToGuarantees && !pod.isBriefJob
+                && pod.standIn?.cause != .admitted)
         self.small.count(pod, sign: sign)
         self.countIfAwaited(pod, sign: -sign)
         if !self.policy.guarantees.isEmpty, pod.yieldsAfterJobs {

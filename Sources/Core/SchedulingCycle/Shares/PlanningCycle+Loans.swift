@@ -106,12 +106,17 @@ extension PlanningCycle {
             ? present : self.state.cardCount { models[$0.name] == model && $0.labels[NodePool.label] == nil }
         var found: [DemandUnit.Subject: LoanRefusal] = [:]
         var totals: [PodDemand: Int] = [:]
-        let nodes: [NodeState] = self.nodesAndTemplates(of: model, among: self.guarantees.modelByNode)
         let open: NodeBitset? = self.scopes().first { $0.model == model }?.nodes
+        let nodes: [NodeState] = open?.members.map { self.snapshot.nodes[$0] } ?? self.snapshot.nodes
         var suited: [PodDemand: Bool] = [:]
         func suitsSomeNode(_ pod: PodState) -> Bool {
             let demand: PodDemand = PodDemand(pod)
-            let suits: Bool = suited[demand] ?? (pod.usesDevices && nodes.contains(where: pod.couldUseDevices))
+            func isLargeEnough(_ node: NodeState) -> Bool {
+                [ResourceName.cpu, .memory].allSatisfy { pod.requests[$0] <= node.allocatable[$0] }
+            }
+            let suits: Bool =
+                suited[demand]
+                ?? (pod.usesDevices && nodes.contains { pod.couldUseDevices(of: $0) && isLargeEnough($0) })
             suited[demand] = suits
             return suits
         }
@@ -158,7 +163,8 @@ extension PlanningCycle {
             // A workload that can get no room must not keep the others waiting.
             let mayMakeRoom: Bool = self.rules.goesFirst(unit.ticket) || self.mayPreemptNow(unit)
             guard
-                unit.isNominated || unit.hasBoughtNode || mayMakeRoom && members.contains(where: suitsSomeNode)
+                unit.isNominated || unit.hasBoughtNode
+                    || mayMakeRoom && (unit.ticket.standing == .awaitsNewNode || members.contains(where: suitsSomeNode))
                     || refusals.attempt(
                         unit, in: &self.state, { PreemptionSearch.fits(unit.subject, on: &$0, among: open) })
             else { return false }
