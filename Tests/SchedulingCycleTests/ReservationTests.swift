@@ -114,6 +114,52 @@ struct ReservationTests {
         #expect(try cluster.placer().cluster.reservations.map(\.group?.name) == holders)
     }
 
+    @Test("a gang keeps a node on which it needs only a free GPU", arguments: ["n0", "n1"])
+    func stableNomination(node: String) throws {
+        var cluster = QueuedCluster(nodes: 0)
+        cluster.nodes = [.gpu("n0", count: 2), .gpu("n1", count: 2), .gpu("n2", count: 4)]
+        cluster.run("a", 1, on: "n0")
+        cluster.run("b", 1, on: "n1")
+        cluster.run("c", 4, on: "n2") { $0.runTime.startSeconds = Self.now - 8 * Self.hour }
+        let key = PodGroupKey(namespace: "ml", name: "g")
+        cluster.groups = [PodGroup(key: key, minMember: 5)]
+        for rank in 0..<5 {
+            cluster.wait("g-\(rank)", 1, hours: 48) {
+                ($0.group, $0.nominatedNode) = (key, NodeName(rank == 0 ? node : "n2"))
+            }
+        }
+        #expect(try cluster.plan().reservedNodes == [[node, "n2"]])
+    }
+
+    @Test("no replica is taken back in place of a job for which Kueue has reserved nodes")
+    func reservedForKueue() throws {
+        var cluster = QueuedCluster(nodes: 2)
+        cluster.policy.guarantees = ["a": 8, "b": 8]
+        cluster.run("replica", 8, on: "n0", of: "a") {
+            ($0.stopCost, $0.runTime.isService) = (StopCost(.replica), true)
+        }
+        cluster.run("stand-in", 8, on: "n1", of: "a") {
+            $0.standIn = StandIn(for: .gang(PodGroupKey(namespace: "a", name: "job")), because: .admitted)
+            ($0.isProtected, $0.refusesDisruption) = (true, true)
+        }
+        cluster.wait("owed", 8, hours: 1, of: "b")
+        #expect(try cluster.plan().preemptions.isEmpty)
+    }
+
+    @Test("an overdue pod that is too large for every node does not use up its team's guarantee")
+    func tooLargeForGuarantee() throws {
+        var cluster = QueuedCluster(nodes: 2)
+        cluster.policy.guarantees = ["a": 8, "b": 8]
+        cluster.wait("huge", 8, hours: 48, of: "a") {
+            ($0.refusesDisruption, $0.requests[.cpu]) = (true, 1_000_000_000)
+        }
+        cluster.wait("fits", 8, hours: 24, of: "a") { $0.refusesDisruption = true }
+        cluster.run("other", 8, on: "n0", of: "b")
+        cluster.run("brief", 8, on: "n1", of: "b") { $0.isTerminating = true }
+        cluster.wait("later", 8, hours: 0, of: "a") { $0.refusesDisruption = true }
+        #expect(try cluster.plan().pending.filter { $0.reason == .aboveGuarantee }.map(\.pod.name) == ["later"])
+    }
+
     @Test("a reservation stays within the required rack")
     func topology() throws {
         var cluster = QueuedCluster(nodes: 0)

@@ -39,7 +39,8 @@ struct ReservationSearch {
     func run(on nodes: [Int], _ state: inout SolverState) -> Result? {
         let ending = self.endingPods(on: self.addingExclusiveGangs(to: nodes, state), state)
         guard let soonest = self.soonestFit(after: ending, &state) else { return nil }
-        let best = self.closerFit(than: soonest, after: ending, &state) ?? soonest
+        let kept: Fit = self.favouredFit(asSoonAs: soonest, after: ending, &state) ?? soonest
+        let best = self.closerFit(than: kept, after: ending, &state) ?? kept
         return Result(
             places: self.keepingNominations(best.places, &state),
             awaited: Self.pods(of: ending[..<best.enough], inTheWayOf: best.places, &state))
@@ -94,7 +95,8 @@ struct ReservationSearch {
         guard let counter = self.counter(&state) else { return self.firstFit(after: ending[...], &state) { _ in true } }
         let start = state.checkpoint
         defer { state.rollback(to: start) }
-        guard let enough = Self.release(ending, until: counter, &state), case let places = self.place(&state),
+        guard let enough = Self.release(ending, until: counter, &state),
+            case let places = self.place(on: self.allowed, &state),
             !places.isEmpty
         else { return nil }
         return (enough, places)
@@ -117,9 +119,22 @@ struct ReservationSearch {
         return nil
     }
 
-    private func place(_ state: inout SolverState) -> [(pod: Int, node: Int)] {
-        self.unit.subject.place(on: &state, PreemptionSearch.query(on: self.allowed))
+    private func place(on nodes: NodeBitset?, _ state: inout SolverState) -> [(pod: Int, node: Int)] {
+        self.unit.subject.place(on: &state, PreemptionSearch.query(on: nodes))
             .compactMap { pod in state.node(of: pod).map { (pod, $0) } }
+    }
+
+    /// The same fit on the workload's own nodes, if there is one. Their pods are expected to end first, so the tightest
+    /// place would be on another node in each search.
+    private func favouredFit(asSoonAs fit: Fit, after ending: [Ending], _ state: inout SolverState) -> Fit? {
+        guard fit.places.count > 1, !self.favoured.isEmpty, !fit.places.allSatisfy({ self.favoured.contains($0.node) })
+        else { return nil }
+        let start = state.checkpoint
+        defer { state.rollback(to: start) }
+        for entry in ending[..<fit.enough] { state.release(entry.pod) }
+        if self.isExclusive(in: state) { state.reclaimExclusiveDomains() }
+        let places: [(pod: Int, node: Int)] = self.place(on: self.allowed.intersection(self.favoured), &state)
+        return places.count >= fit.places.count ? (fit.enough, places) : nil
     }
 
     /// A fit in the fewest possible racks that is expected no later than `fit`. Nil if there is none, or if `fit` is one
@@ -152,7 +167,7 @@ struct ReservationSearch {
             for entry in ending[gone..<count] { state.release(entry.pod) }
             if isExclusive { state.reclaimExclusiveDomains() }
             let emptied = state.checkpoint
-            let places = count > tooFew ? self.place(&state) : []
+            let places = count > tooFew ? self.place(on: self.allowed, &state) : []
             if !places.isEmpty, suit(places.map(\.1)) {
                 best = (count, places)
                 state.rollback(to: before)
