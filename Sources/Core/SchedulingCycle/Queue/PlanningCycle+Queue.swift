@@ -56,7 +56,11 @@ extension PlanningCycle {
             var shares: [OwnerShares] = self.rules.policy.guarantees.isEmpty ? [] : self.sharesWithPlacedPods()
             let reserving: [DemandUnit] = shares.isEmpty ? [] : all.filter { holders.contains($0.subject) }
             let owed: Set<String> = self.ownersOfGuaranteedHolds(of: reserving, shares)
-            let ranks = all.map { unit -> Int in
+            var ranks: [Int] = Array(repeating: 0, count: all.count)
+            // Services fill a guarantee before jobs do, even if they come later.
+            let isService: [Bool] = all.map(\.ticket.goesBeforeJobs)
+            for index in all.indices.filter({ isService[$0] }) + all.indices.filter({ !isService[$0] }) {
+                let unit: DemandUnit = all[index]
                 let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
                 // A service that needs its team's jobs to yield cannot pass a holder that starts within the guarantee.
                 let isBehind: Bool =
@@ -65,7 +69,7 @@ extension PlanningCycle {
                         && !shares.contains { $0.guarantees(size, to: owner) }
                 let model: Int? = isBehind ? nil : shares.firstIndex { self.isGuaranteed(size, for: unit.ticket, $0) }
                 if let model { shares[model].add(size, to: owner, isFirm: unit.ticket.goesBeforeJobs) }
-                return preempts(unit) ? 0 : model != nil ? 1 : holders.contains(unit.subject) ? 2 : 3
+                ranks[index] = preempts(unit) ? 0 : model != nil ? 1 : holders.contains(unit.subject) ? 2 : 3
             }
             let turns = zip(all, ranks).sorted { $0.1 < $1.1 }.map(\.0)
             let obstacles = turns.map { unit -> ExpectedStart.Obstacle? in
