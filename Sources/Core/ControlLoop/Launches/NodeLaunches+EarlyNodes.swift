@@ -2,13 +2,18 @@ import SchedulingModel
 
 extension NodeLaunches {
     /// By token: the nodes that have registered before the provider has named the launch's machines, as far as they
-    /// look like those. The oldest launch chooses first.
+    /// look like those. Gangs choose first, because a single pod starts at once and cannot give back a wrong guess.
+    /// Then the oldest launch does.
     ///
     /// - Complexity: O(nodes) while the provider has yet to answer a launch.
     func earlyNodes(_ view: PoolView) -> [String: [NodeName]] {
         let claims: [LaunchClaim] = self.busy.map(\.claim).filter { $0.phase == .launching }
-            .sorted { ($0.sinceMillis, $0.token) < ($1.sinceMillis, $1.token) }
-        guard let oldest = claims.first else { return [:] }
+            .sorted {
+                ($0.group == nil ? 1 : 0, $0.sinceMillis, $0.token) < (
+                    $1.group == nil ? 1 : 0, $1.sinceMillis, $1.token
+                )
+            }
+        guard let oldest = claims.min(by: { $0.sinceMillis < $1.sinceMillis }) else { return [:] }
         let young: [NodeState] = view.cluster.nodes.values.filter {
             $0.isNewer(than: oldest) && $0.machine.flatMap(self.token) == nil
         }
@@ -16,9 +21,10 @@ extension NodeLaunches {
             grouping: young.sorted { ($0.creationSeconds, $0.name) < ($1.creationSeconds, $1.name) }
         ) { view.templates.offering(of: $0)?.id }
         return claims.reduce(into: [:]) { early, claim in
-            guard let alike = left[claim.offeringID]?.drop(while: { !$0.isNewer(than: claim) }) else { return }
-            early[claim.token] = alike.prefix(claim.count).map(\.name)
-            left[claim.offeringID] = Array(alike.dropFirst(claim.count))
+            guard let alike = left[claim.offeringID]?.drop(while: { !$0.isNewer(than: claim) }).prefix(claim.count)
+            else { return }
+            early[claim.token] = alike.map(\.name)
+            left[claim.offeringID]?.removeSubrange(alike.indices)
         }
     }
 }
