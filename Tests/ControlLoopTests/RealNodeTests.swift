@@ -321,6 +321,26 @@ struct RealNodeTests {
         #expect(Self.purchases(world) == [])
     }
 
+    @Test("an old node shows that a label never comes, although its claim was just written again")
+    func recoveredClaim() {
+        var pool = CapacityWorld.pool()
+        for index in pool.offerings.indices { pool.offerings[index].template.labels["product"] = "H100" }
+        var pod = Self.pod()
+        pod.state.constraints.nodeSelector = ["product": "H100"]
+        var running = Self.pod("running")
+        running.state.schedulingPhase = .bound(NodeName("m1"))
+        let claim = LaunchClaim(
+            token: "old", pool: "gpus", offering: CapacityWorld.spot, count: 1, sinceMillis: 1_000_000_000,
+            phase: .closing, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
+        var world = CapacityWorld(
+            nodes: [Self.node { $0.creationSeconds = 1 }], pods: [pod, running], pool: pool, claims: [claim],
+            machines: [.init(id: MachineID("m1"), offering: CapacityWorld.spot, token: "old")])
+        world.pass(61_000)
+        world.answerList([.init(id: MachineID("m1"), offering: CapacityWorld.spot, token: "old")])
+        world.pass(10_000)
+        #expect(Self.purchases(world) == [])
+    }
+
     @Test("a label that was removed from one node is still expected on the next if other nodes of the pool have it")
     func removedLabel() {
         var pool = CapacityWorld.pool()

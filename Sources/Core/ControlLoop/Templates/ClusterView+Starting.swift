@@ -123,7 +123,10 @@ extension ClusterView {
                 like.taints = claim.taints
                 like.sinceMillis = claim.sinceMillis
                 like.template = claim.template
-                like.isSettled = self.now >= self.launches.joinDeadline(launch)
+                // A claim that was written again is younger than its nodes.
+                like.isSettled =
+                    self.now >= self.launches.joinDeadline(launch)
+                    || claim.phase == .closing && node.creationSeconds > 0 && self.now >= self.startEnd(of: node)
                 seen.append(like)
             }
         }
