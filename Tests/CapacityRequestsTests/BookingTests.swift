@@ -226,6 +226,22 @@ struct BookingTests {
         #expect(world.status("train")?.nodes.map(\.rawValue).sorted() == (rack == "r1" ? ["n1", "spare"] : []))
     }
 
+    @Test("no machine is bought for a reserved place that ends with its node")
+    func noticeAfterFirstPod() throws {
+        var world = BookingWorld(racks: ["r1", "r1"], cloud: Cloud())
+        world.request("train", pods: 2)
+        world.pass()
+        world.addGroup("first", minMember: 1)
+        world.add(.gpu("a", count: 8, created: 9, group: "first"), using: "train")
+        world.pass(seconds: 10)
+        var node = try #require(world.nodes.values.first { $0.name.rawValue != world.node(of: "a") })
+        (node.endSeconds, node.providerID) = (BookingWorld.epochSeconds + 100, "sim:///z/\(node.name)")
+        world.showsTaints = false
+        world.change(node.name, to: node)
+        world.pass(seconds: 10)
+        #expect(world.cloud?.boughtCount == 0)
+    }
+
     @Test("a reserved node with a fault is replaced")
     func fault() throws {
         var world = Self.provisioned(racks: ["r1", "r1", "r1"])

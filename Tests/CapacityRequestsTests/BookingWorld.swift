@@ -22,6 +22,8 @@ struct BookingWorld: LoopWorld {
     private var version: UInt64 = 0
     /// The number of the next writes that do not arrive.
     var lostWriteCount = 0
+    /// Whether the watch shows the taints that Berth writes.
+    var showsTaints = true
     /// Whether actions on pods wait. They are performed when this is turned off.
     var holdsActions = false {
         didSet {
@@ -190,7 +192,8 @@ struct BookingWorld: LoopWorld {
         self.version += 1
         let (result, shown) = self.cloud?.perform(action.kind, version: self.version) ?? (.succeeded, [])
         var events = [.poolFinished(action.id, result)] + shown
-        if case .taint(let name, let taint, let isPresent) = action.kind, var node = self.nodes[name] {
+        if case .taint(let name, let taint, let isPresent) = action.kind, self.showsTaints, var node = self.nodes[name]
+        {
             node.taints = isPresent ? [taint] : []
             self.nodes[name] = node
             events.append(.nodeChanged(node))

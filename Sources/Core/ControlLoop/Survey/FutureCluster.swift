@@ -187,7 +187,8 @@ struct FutureCluster {
         return pods.compactMap { planned in
             var state: PodState = planned
             if state.node.map(taken.contains) == true {
-                if state.isTerminating || state.isDaemonOrStaticPod { return nil }
+                // A request that loses its nodes makes new stand-ins, unless its pods have begun to come.
+                if state.isTerminating || state.isDaemonOrStaticPod || state.standIn?.cause == .admitted { return nil }
                 state.schedulingPhase = .pending
                 state.dropDevices()
             }
