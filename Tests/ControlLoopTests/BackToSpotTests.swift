@@ -190,6 +190,32 @@ struct BackToSpotTests {
         #expect(world.briefs == ["record t-1 2 in a launching []"])
     }
 
+    @Test("a replica that should stay off spot goes there if its claim is allocated there")
+    func anchorWithClaim() {
+        var pool = CapacityWorld.pool()
+        for index in pool.offerings.indices {
+            pool.offerings[index].template.claimableDevices = NodeState.claimable("template", .gpus(4)).claimableDevices
+        }
+        var node = NodeState.claimable("n", .gpus(4))
+        node.isSpot = true
+        node.heldClaims = [
+            HeldClaim(name: "ml/shared", devices: PodState.claiming("old", 2, on: "n", holding: [0, 1]).claimedDevices)
+        ]
+        var world = CapacityWorld(nodes: [node, .claimable("other", .gpus(4))], pods: [], pool: pool)
+        let evidence = MarketEvidence(hours: 10, machineHours: 20, shortages: 40)
+        let memory = MarketMemory([.init(pool: "gpus", key: CapacityWorld.spot): evidence], atSeconds: 1_000_000)
+        world.loop.receive(.market(.read(memory)), atMillis: 0)
+        world.pass(1000)
+        var state = PodState.claiming("chat", 2)
+        state.constraints.deviceClaims[0].sharedName = "ml/shared"
+        (state.stopCost, state.runTime.isService) = (StopCost(.replica), true)
+        state.replica = Replica(service: ServiceKey(namespace: "ml", name: "Deployment/chat"), isReady: false)
+        let pod = ObservedPod(state: state, uid: "chat", version: 1, mechanism: .binding)
+        world.apply(.podChanged(pod))
+        world.pass(10_000)
+        #expect(world.actions.contains { if case .bind = $0.kind { true } else { false } })
+    }
+
     @Test("a stored memory of a stormy market keeps the gang where it is")
     func stormy() {
         var world = Self.world { $0.runTime.startSeconds = 1_000_000 - 900 }

@@ -65,11 +65,14 @@ struct SpotAvoidance: Sendable {
     }
 
     /// Excuses the pods that no purchase serves. A job waits if its machines are only sold out for now, and an anchor does not.
+    /// Nor does an anchor wait whose claim is allocated on a spot node.
     ///
     /// - Returns: These pods.
-    mutating func excuse(_ unserved: [UnservedPod]) -> [PodKey] {
+    mutating func excuse(_ unserved: [UnservedPod], among pending: [PendingPod]) -> [PodKey] {
+        let tied: Set<PodKey> = self.anchors.intersection(
+            pending.lazy.filter { $0.reason == .claimAllocatedElsewhere }.map(\.pod))
         let keys = unserved.filter {
-            self.pods.contains($0.pod) && $0.reason != .notForLackOfNodes
+            self.pods.contains($0.pod) && ($0.reason != .notForLackOfNodes || tied.contains($0.pod))
                 && ($0.reason != .offeringsExhausted || !$0.fullPools.isEmpty || self.anchors.contains($0.pod))
         }.map(\.pod)
         self.excused.formUnion(keys)

@@ -16,7 +16,8 @@ extension ControlLoop {
         let changed: Set<PodKey> = self.newNodeWaits.note(
             capacity, resuming: Set(self.partialGangs.holds.keys).union(restarted.keys), view)
         let unserved: [UnservedPod] = self.launches.certainlyUnserved(capacity.purchases?.unserved ?? [])
-        for pod in changed.union(admitted).union(self.spotAvoidance.excuse(unserved)) {
+        let excused: [PodKey] = self.spotAvoidance.excuse(unserved, among: analysis.outcome.plan.pending)
+        for pod in changed.union(admitted).union(excused) {
             self.kept.noteChange(of: pod)
             self.outbox.requestCycle()
         }
