@@ -51,6 +51,24 @@ struct MonthlyLimitTests {
         #expect(loop.step([], atMillis: 0).recordCalls.contains { $0.failure == .spending(.failed) } == hasListed)
     }
 
+    @Test("the record is renewed soon after a launch")
+    func afterLaunch() {
+        var configuration = CapacityWorld.configuration()
+        configuration.spendingIntervalMillis = 30_000
+        var pool = CapacityWorld.pool()
+        pool.spendLimits = [SpendLimit(.month, maxPerHourMicroUSD: 100_000_000)]
+        var world = CapacityWorld(
+            pods: [ConsolidationTests.pod("a", 8, on: nil)], pool: pool, configuration: configuration)
+        world.loop.receive(.spending(.read(MonthlySpending(atSeconds: 1_000_000))), atMillis: 0)
+        world.loop.receive(.spending(.written), atMillis: 0)
+        world.pass(1)
+        world.write()
+        world.launch(.launched([MachineID("m1")]))
+        _ = world.take(\.recordCalls)
+        world.pass(2000)
+        #expect(world.take(\.recordCalls).contains { $0.failure == .spending(.failed) })
+    }
+
     @Test("a record from the future does not stop the count")
     func future() {
         var record = MonthlySpending(atSeconds: 4_000_000_000)

@@ -41,6 +41,7 @@ extension ControlLoop {
         case .record(let claim): self.launches.recorded(claim, result, &self.outbox, now)
         case .launch(let claim):
             self.launches.launched(claim, result, view, &self.outbox)
+            if case .launched = result { self.monthlyLimit.noteLaunch(view.now) }
         case .forget(let claim): self.launches.forgot(claim, result, id, &self.outbox, now)
         case .delete(let pool, let machines): self.launches.deleted(pool, machines, result, id, view, &self.outbox)
         case .list(let pool):

@@ -17,6 +17,9 @@ struct MonthlyLimit: Sendable {
     /// Nil if nobody keeps a record. The whole limit is then left.
     private let intervalMillis: Int64?
 
+    /// Launches within this time share one write.
+    private static let launchDelayMillis: Int64 = 2000
+
     init(_ configuration: ControlLoopConfiguration) { self.intervalMillis = configuration.spendingIntervalMillis }
 
     private var limitMicroUSD: Int64? {
@@ -39,6 +42,9 @@ struct MonthlyLimit: Sendable {
 
     /// When the record is read next; nil without a limit, or while a call is in progress.
     var deadline: Instant? { self.isBusy || self.limitMicroUSD == nil ? nil : self.nextRead }
+
+    /// Records the higher price soon. A later leader would not count a machine that it deletes before its first read.
+    mutating func noteLaunch(_ now: Instant) { self.nextRead = min(self.nextRead, now + Self.launchDelayMillis) }
 
     /// Requests a read if one is due.
     mutating func step(_ outbox: inout Outbox, _ now: Instant) {
