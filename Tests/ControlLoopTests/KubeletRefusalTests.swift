@@ -107,6 +107,14 @@ struct KubeletRefusalTests {
         #expect(cluster.probe("a") == "n0")
     }
 
+    @Test("a controller that is refused in a loop does not end the pause of another")
+    func flood() {
+        var cluster = Cluster(used: [0])
+        cluster.refuse("a", on: "n0", "AppArmor", ago: 1)
+        for _ in 0..<100 { cluster.refuse("b", on: "n0", "AppArmor") }
+        #expect(cluster.probe("a") == nil)
+    }
+
     @Test("one old refusal changes nothing")
     func old() {
         var cluster = Cluster(used: [4, 0])

@@ -70,7 +70,13 @@ struct RefusalMemory: Sendable {
         }
         refusals.append(refusal)
         refusals.sort { ($0.atSeconds, $0.uid) < ($1.atSeconds, $1.uid) }
-        self.records[refusal.node, default: Record()].refusals = refusals.suffix(Self.keptCountPerNode)
+        if refusals.count > Self.keptCountPerNode {
+            // A controller that retries in a loop must not push out the refusals of the others.
+            let counts: [ControllerKey: Int] = refusals.reduce(into: [:]) { $0[$1.controller, default: 0] += 1 }
+            let most: Int? = counts.values.max()
+            refusals.remove(at: refusals.firstIndex { counts[$0.controller] == most } ?? 0)
+        }
+        self.records[refusal.node, default: Record()].refusals = refusals
         if self.admittedSeconds[PodKind(refusal)] == nil { self.admittedSeconds[PodKind(refusal)] = .min }
         self.nextReviewSeconds = now
     }
