@@ -23,7 +23,8 @@ extension Auditor {
                 && replica.view.pods[notice.pod.key].map { $0.uid != uid || $0.state.isTerminating } ?? true
         }
         let successors: [PodKey] = staying.map(\.state).filter { member in
-            self.placedMillis[member.key] ?? .min > noticed && !peers.contains { $0.state.node == member.node }
+            let isNewer: Bool = self.placedMillis[member.key] ?? .min > noticed
+            return isNewer && !peers.contains { $0.state.node == member.node }
         }.map(\.key).sorted()
         return Set(staying.map(\.state.key)).subtracting(successors.prefix(exitCount)).min()
     }

@@ -95,12 +95,12 @@ extension Auditor {
     /// again, and elsewhere their workload does not fit in their team's guarantee beside its running services and firm work.
     /// The leader must also report that reason, because such a pod may use the GPUs that are guaranteed to no team.
     ///
-    /// - Parameter reason: The one that the leader must report.
+    /// - Parameter reasons: The leader must report one of them.
     func podsThatMayNotBorrow(
-        in cluster: ObservedCluster, reportedAs reason: ReasonCode = .aboveGuarantee, _ world: ChaosWorld
+        in cluster: ObservedCluster, reportedAs reasons: Set<ReasonCode> = [.aboveGuarantee], _ world: ChaosWorld
     ) -> [PodKey: [NodeName]] {
         let pending: [PendingPod] = world.replicas.first(where: \.loop.isLeader)?.loop.published?.plan.pending ?? []
-        let reported: Set<PodKey> = Set(pending.filter { $0.reason == reason }.map(\.pod))
+        let reported: Set<PodKey> = Set(pending.filter { reasons.contains($0.reason) }.map(\.pod))
         let teams = Dictionary(grouping: cluster.pods.map(\.state)) { $0.labels[SimulatedWorkload.teamLabel] }
         let shares: TeamShares = world.teamShares
         var refused: [PodKey: [NodeName]] = [:]
@@ -137,8 +137,8 @@ extension SimulatedReplica {
         let holders: [PodState] = self.view.pods.values.compactMap { pod in
             var state: PodState = pod.state
             if state.node == nil, let pin = pod.pinnedNode { state.schedulingPhase = .bound(pin) }
-            // A gang's members are released one after the other, but it starts as a whole.
-            if state.node == nil, state.group.map(starting.contains) == true,
+            // The watch may not show a release yet. A gang's members are released in turn, but it starts as a whole.
+            if state.node == nil, state.group.map(starting.contains) ?? (self.committed[state.key] == pod.uid),
                 let snapshot = self.loop.placements?.snapshot,
                 let node = snapshot.podIndex(of: state.key).flatMap({ snapshot.pods[$0].node })
             {
@@ -147,7 +147,9 @@ extension SimulatedReplica {
             return !state.isTerminating && (state.node != nil || self.committed[state.key] == pod.uid) ? state : nil
         }
         let late: [PodState] =
-            self.loop.placements?.snapshot.pods.filter { $0.node != nil && self.lateMembers.contains($0.key) } ?? []
+            self.loop.placements?.snapshot.pods.filter {
+                $0.node != nil && (self.lateMembers.contains($0.key) || $0.standIn?.cause == .admitted)
+            } ?? []
         return TeamShares(
             holders: holders + late, policy: self.loop.configuration.planner.queue, nodes: self.view.nodes,
             budgets: self.view.budgets, groups: self.view.groups)

@@ -9,26 +9,27 @@ struct SeenRefusals {
         let controller: ControllerKey
     }
 
-    private var firstMillis: [Key: Int64] = [:]
+    private var quiet: [Key: (sinceMillis: Int64, untilMillis: Int64)] = [:]
 
-    /// A release that was decided before the refusal may still follow for 15 s, and the shortest pause is 60 s.
+    /// A release may still follow for 15 s after the refusal is seen. The shortest pause is 60 s from the refusal itself.
     private static let quietMillis: Range<Int64> = 16_000..<50_000
 
     mutating func note(_ refusal: KubeletRefusal, by replica: Int, atMillis time: Int64) {
         let key = Key(replica: replica, node: refusal.node, controller: refusal.controller)
-        if self.firstMillis[key].map({ time - $0 >= Self.quietMillis.upperBound }) ?? true {
-            self.firstMillis[key] = time
-        }
+        guard self.quiet[key].map({ time >= $0.untilMillis }) ?? true else { return }
+        self.quiet[key] = (
+            time + Self.quietMillis.lowerBound, min(time, refusal.atSeconds * 1000) + Self.quietMillis.upperBound
+        )
     }
 
     /// After a change of the node, Berth may try it again at once.
-    mutating func forget(_ node: NodeName) { self.firstMillis = self.firstMillis.filter { $0.key.node != node } }
+    mutating func forget(_ node: NodeName) { self.quiet = self.quiet.filter { $0.key.node != node } }
 
-    mutating func forget(replica: Int) { self.firstMillis = self.firstMillis.filter { $0.key.replica != replica } }
+    mutating func forget(replica: Int) { self.quiet = self.quiet.filter { $0.key.replica != replica } }
 
     func forbid(_ pod: PodState, on node: NodeName, by replica: Int, atMillis time: Int64) -> Bool {
-        self.firstMillis[Key(replica: replica, node: node, controller: pod.controller)]
-            .map { Self.quietMillis.contains(time - $0) } ?? false
+        self.quiet[Key(replica: replica, node: node, controller: pod.controller)]
+            .map { $0.sinceMillis <= time && time < $0.untilMillis } ?? false
     }
 }
 

@@ -17,7 +17,11 @@ extension Auditor {
     /// The other autoscaler buys for ordinary pods, so a purchase of Berth would be a second one.
     mutating func checkOrdinaryPods(in purchases: [Purchase], of replica: SimulatedReplica, _ world: ChaosWorld) {
         guard world.neighbour != nil else { return }
-        for purchase in purchases where !purchase.pods.isEmpty {
+        // Any member may get the machine that a gang needs for a successor.
+        let displaced: Set<PodGroupKey> = Set(
+            replica.view.pods.values.filter { $0.state.node.map(self.noticedNodes.contains) ?? false }.compactMap(
+                \.state.group))
+        for purchase in purchases where !purchase.pods.isEmpty && purchase.group.map(displaced.contains) != true {
             if purchase.pods.allSatisfy({ replica.view.pods[$0]?.isOrdinaryAndPending == true }) {
                 self.report("\(purchase.offering) is bought for the ordinary pods \(purchase.pods) at \(world.now)")
             }

@@ -111,15 +111,17 @@ extension Auditor {
         let shares: TeamShares = world.teamShares
         guard shares.nodes.keys.contains(where: { shares.guaranteed(to: entry.owner, on: shares.model(of: $0)) > 0 })
         else { return false }
-        let older: Set<PodKey> = Set(
-            plan.queue.filter { $0.waitingSinceSeconds ?? .max < entry.waitingSinceSeconds ?? .min }.flatMap(\.pods))
+        func isOlder(_ other: QueueEntry) -> Bool {
+            other.waitingSinceSeconds ?? .max < entry.waitingSinceSeconds ?? .min
+        }
+        let older: Set<PodKey> = Set(plan.queue.filter(isOlder).flatMap(\.pods))
         return plan.reservations.flatMap(\.places).contains {
             older.contains($0.pod) && shares.guaranteed(to: entry.owner, on: shares.model(of: $0.node)) == 0
         }
     }
 
-    /// Whether the entry takes back its guarantee, or is a guaranteed gang that has lost members. Between teams, priority does
-    /// not put a reservation ahead of those.
+    /// Whether the entry takes back its guarantee, or is a guaranteed gang that has lost members. Priority does not put a
+    /// borrower's reservation ahead of those.
     static func holdsByGuarantee(_ entry: QueueEntry, in placements: PublishedPlan, _ shares: TeamShares) -> Bool {
         placements.plan.reservations.contains { held in
             guard held.cause == .preemption else {
@@ -146,7 +148,9 @@ extension Auditor {
             if case .unknown = entry.start { continue }
             let hasStarted = published.plan.groups.contains { $0.group == entry.group && $0.placedCount > 0 }
             let yields: Bool = published.plan.queue.contains {
-                world.hasTeams && $0.owner != entry.owner && $0.priority < entry.priority
+                world.hasTeams && $0.priority < entry.priority
+                    && ($0.owner != entry.owner
+                        || world.teamShares.borrowsEverywhere(entry.pods.compactMap { leader.pod($0)?.state }))
                     && Self.holdsByGuarantee($0, in: decided, world.teamShares)
             }
             guard !hasStarted, !yields, !Self.isFirstOnOtherModels(entry, in: published.plan, world),

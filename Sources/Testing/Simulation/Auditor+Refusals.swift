@@ -11,6 +11,8 @@ struct RefusalRecord {
         var worldMillis: Int64 = 0
         /// The size of the last refused launch, if the pods could have used a smaller one; otherwise 0.
         var divisibleCount = 0
+        /// When the last refusal came, also one that did not count.
+        var lastMillis: Int64 = 0
     }
 
     private var asked: [String: [ActionID: LaunchClaim]] = [:]
@@ -18,13 +20,17 @@ struct RefusalRecord {
     /// When each process was last denied a launch, by pool. That begins a back-off for all of the pool's offerings.
     private var denialMillis: [String: [String: Int64]] = [:]
     private var tokens: Set<String> = []
+    private var launchedTokens: Set<String> = []
     /// Whether the launches are orders to cluster-autoscaler.
     var takesOrders = false
 
     mutating func noteAsked(_ action: PoolAction, by process: String) {
-        if case .launch(let claim) = action.kind { self.asked[process, default: [:]][action.id] = claim }
+        if case .launch(let claim) = action.kind {
+            self.asked[process, default: [:]][action.id] = claim
+            self.launchedTokens.insert(claim.token)
+        }
         if case .record(let claim) = action.kind, claim.version == 0, claim.phase == .launching,
-            !self.tokens.contains(claim.token)
+            !self.launchedTokens.contains(claim.token)
         {
             self.asked[process, default: [:]][action.id] = claim
         }
@@ -48,7 +54,8 @@ struct RefusalRecord {
             entry.divisibleCount = claim.minCount < claim.count ? claim.count : 0
             defer { self.refused[process, default: [:]][claim.offering] = entry }
             // Launches that were decided together report the same shortage.
-            let backoffMillis: Int64 = max(entry.atMillis, self.denialMillis[process]?[claim.pool] ?? .min)
+            let backoffMillis: Int64 = max(entry.lastMillis, self.denialMillis[process]?[claim.pool] ?? .min)
+            entry.lastMillis = time
             if case .refused(.denied) = result { self.denialMillis[process, default: [:]][claim.pool] = time }
             guard entry.count == 0 || claim.sinceMillis > backoffMillis else { return }
             // An order that is repeated with fewer nodes does not lengthen the back-off.

@@ -256,10 +256,10 @@ struct Auditor {
             if let workload = plan.setAside.first {
                 return "the verifier refuses the last plan: \(workload.violations)"
             }
-            // A pod that may use only some models is told that it lacks GPUs, if it fits on no node at all. It must
+            // A pod that may use only some models is told what it lacks, if it fits on no node at all. It must
             // still preempt on those models.
             let confined: [PodKey: [NodeName]] = self.podsThatMayNotBorrow(
-                in: cluster, reportedAs: .insufficientGPUs, world
+                in: cluster, reportedAs: [.insufficientGPUs, .insufficientCPU], world
             ).filter { !$0.value.isEmpty }
             let preemptions: [Preemption] = try (confined.isEmpty ? plan : planned(confined: confined)).preemptions
             let open = preemptions.first { preemption in

@@ -364,7 +364,8 @@ struct ChaosWorld {
             self.replicas.append(SimulatedReplica(seed: seed, seesWhole: whole))
             self.after(0...500, .restart(index))
         }
-        self.after(500...1000, .elect)
+        // Second 0 stands for an unknown time, at which purchases do not follow the queue.
+        self.after(self.isRush ? 1500...2000 : 500...1000, .elect)
         if self.options.hasDisturbances {
             self.after(self.options.scene == nil ? 1000...5000 : 40_000...200_000, .disturb)
         }

@@ -46,6 +46,15 @@ struct TeamShares {
         }
     }
 
+    /// Whether these waiting pods would exceed their guarantee on any node.
+    func borrowsEverywhere(_ waiting: [PodState]) -> Bool {
+        !self.nodes.keys.contains { node in
+            var pods: [PodState] = waiting
+            for index in pods.indices { pods[index].schedulingPhase = .bound(node) }
+            return self.guarantees(pods)
+        }
+    }
+
     /// Whether the guarantee of the pod's team is too small even for its services and firm work.
     func borrowsWithoutJobs(_ pod: PodState, after leaving: Set<PodKey> = []) -> Bool {
         let (team, model) = (self.policy.owner(of: pod), self.model(of: pod.node))
