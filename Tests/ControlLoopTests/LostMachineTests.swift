@@ -143,21 +143,6 @@ struct LostMachineTests {
         #expect(world.briefs.contains { $0.hasSuffix("launched [new expected]") })
     }
 
-    @Test("the replacement of a machine that Berth never saw is adopted, if its order was abandoned")
-    func successorAfterAbandonedOrder() {
-        var world = CapacityWorld(pods: [ConsolidationTests.pod("a", 8, on: nil)], pool: Self.groupPool)
-        world.write()
-        world.launch(.underWay)
-        world.pass(5000)
-        world.launch(.refused(.denied))
-        world.write()
-        world.answerList([])
-        world.write()
-        world.pass(10_000)
-        world.answerList([Self.listed("new")])
-        #expect(world.briefs.contains { $0.hasSuffix("launched [new expected]") })
-    }
-
     @Test("a machine that the cloud may have reclaimed before Berth deleted it gets a replacement")
     func takenBeforeItWasDeleted() {
         var world = CapacityWorld.bought(1, pods: [], pool: Self.groupPool)

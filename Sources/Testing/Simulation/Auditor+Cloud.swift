@@ -99,9 +99,9 @@ extension Auditor {
         return self.neighbourFinding(of: world) ?? self.unbought(world)
     }
 
-    /// Whether Berth cannot trace the machine to one of its launches. That happens if another client deletes a launch
-    /// claim and a machine of that claim is lost before Berth writes the claim again. Berth then has no record of the
-    /// lost machine, so it cannot adopt the replacement.
+    /// Whether Berth cannot trace the machine to one of its launches. That happens if a launch is denied halfway or
+    /// another client deletes its claim, and a machine is lost before Berth records it. Berth then cannot tell the
+    /// replacement from a stranger's machine, and must not adopt it.
     private func isUntraceable(_ machine: SimulatedCloud.Instance, _ cloud: SimulatedCloud) -> Bool {
         guard let lost = machine.predecessor.flatMap({ cloud.instances[$0] }) else { return false }
         return self.forgottenMachines.contains(lost.id) || self.isUntraceable(lost, cloud)

@@ -31,7 +31,7 @@ struct Auditor {
     var questionCount = 0
     /// Tokens of the launch claims that a client other than Berth has removed.
     var removedClaims: Set<String> = []
-    /// Machines of `removedClaims` that Berth has not yet recorded in a launch claim again.
+    /// Machines of `removedClaims` and of denied launches that Berth has not recorded in a launch claim since.
     var forgottenMachines: Set<MachineID> = []
     /// Since when each stalled gang has been missing from the leader's plan.
     var unreportedSince: [PodGroupKey: Int64] = [:]

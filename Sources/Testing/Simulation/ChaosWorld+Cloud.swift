@@ -59,6 +59,8 @@ extension ChaosWorld {
         case .rejected:
             if case .launch(let claim) = action.kind {
                 self.noteRefusal(of: claim)
+                self.auditor.forgottenMachines.formUnion(
+                    self.cloud.instances.values.filter { $0.token == claim.token }.map(\.id))
                 let refusals: [LaunchRefusal] = self.cloud.seller == .cloud ? [.quota, .denied, .invalid] : [.denied]
                 self.after(quick, reply(.refused(self.generator.pick(refusals))))
             } else {

@@ -57,12 +57,8 @@ struct Launch: Equatable {
 
     /// Notes that Berth abandons a confirmed order without a final reply from the provider. Only a new machine list can
     /// show which of the ordered machines exist.
-    mutating func doubtOrder(_ view: PoolView) {
-        guard self.isOrdered else { return }
-        self.uncertainUntil = max(self.uncertainUntil, view.now)
-        if self.claim.machines.isEmpty, view.replacesLostMachines(self.claim.pool) {
-            self.expectSuccessorsOfUnknownMachines(view.now)
-        }
+    mutating func doubtOrder(_ now: Instant) {
+        if self.isOrdered { self.uncertainUntil = max(self.uncertainUntil, now) }
     }
 
     var isDirty: Bool { self.written.map { !$0.says(theSameAs: self.claim) } ?? true }
@@ -129,9 +125,9 @@ struct Launch: Equatable {
         self.claim.unrelatedMachines = self.unrelatedMachines ?? self.claim.unrelatedMachines
     }
 
-    /// Starts the search for a claim without machines that was abandoned, or that an earlier leader left behind. Its
-    /// machines may have been lost before the claim recorded them, or during their deletion. Their names are unknown,
-    /// so placeholders are made from the claim's token.
+    /// Starts the search for a claim without machines that an earlier leader left behind. Its machines may have been
+    /// lost before the claim recorded them, or during their deletion. Their names are unknown, so placeholders are made
+    /// from the claim's token.
     mutating func expectSuccessorsOfUnknownMachines(_ now: Instant) {
         self.successors = SuccessorSearch(sinceMillis: now)
         self.claim.perhapsLost = Set((0..<self.claim.count).map { MachineID("\(self.claim.token)/\($0)") })

@@ -80,7 +80,7 @@ extension NodeLaunches {
         case .refused(let refusal):
             launch.claim.phase = .closing
             // The provider may have refused a later call about the order, not the order itself.
-            if refusal != .noCapacity { launch.doubtOrder(view) }
+            if refusal != .noCapacity { launch.doubtOrder(now) }
             if refusal == .noCapacity { self.noteSoldOut(claim, now) }
             let isForGang = claim.minCount > 1 && (claim.minCount == claim.count || claim.replaces != nil)
             if refusal == .noCapacity, isForGang, claim.offering.capacityType == .spot {
@@ -97,7 +97,7 @@ extension NodeLaunches {
             isFailed = launch.tries < self.configuration.retryLimit
             if !isFailed {
                 launch.claim.phase = .closing
-                launch.doubtOrder(view)
+                launch.doubtOrder(now)
                 self.backoff.block(claim, because: .noCapacity, view)
             }
         case .succeeded, .recorded, .machines, .notFound, .conflict, .rejected:
