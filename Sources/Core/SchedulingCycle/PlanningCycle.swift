@@ -113,7 +113,7 @@ struct PlanningCycle {
             if tiers.count > 1 { self.extraMembers.removeAll() }
             // A deferred job still goes before the capacity that is kept for lower priorities.
             let lower: [NodeHolds.Hold] = self.holds.all.filter {
-                $0.standIn != nil && $0.unit.priority < tier.first?.priority ?? .min
+                $0.standIn != nil && $0.unit.priority < tier.first?.priority ?? .min && !borrowers.respect($0)
             }
             var waiting: [DemandUnit] = []
             _ = self.lifting(lower) { cycle in

@@ -13,6 +13,11 @@ struct DeferredBorrowers {
     /// The priority in whose turn the last jobs are admitted; nil if none must wait.
     var lastPriority: Int? { self.lowestPriorities.values.min() }
 
+    /// Whether the hold keeps new machines for an owner whose guaranteed work goes first.
+    func respect(_ hold: NodeHolds.Hold) -> Bool {
+        hold.cause == .newNodes && self.lowestPriorities.keys.contains(hold.unit.ticket.owner)
+    }
+
     mutating func noteGuaranteed(_ ticket: QueueTicket, priority: Int) {
         self.lowestPriorities.merge([ticket.owner: priority], uniquingKeysWith: min)
     }
