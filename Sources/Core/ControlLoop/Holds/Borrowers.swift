@@ -56,10 +56,7 @@ extension ClusterView {
         guard let state = self.nodes[node] else { return false }
         let rivals: [PodState] = nominees.map(\.state).filter { $0.priority >= pod.state.priority }
         // kube-scheduler also counts the host ports and anti-affinity of nominated pods.
-        let mayConflict: Bool = rivals.contains {
-            $0.hasHostPorts && pod.state.hasHostPorts || $0.keepsOthersAway || pod.state.keepsOthersAway
-        }
-        return mayConflict
+        return rivals.contains { $0.repels(pod.state) || pod.state.repels($0) }
             || !rivals.isEmpty && !FreeCapacity(on: state, beside: self.pods(on: node) + nominees).covers(pod.state)
     }
 
@@ -83,5 +80,16 @@ extension ObservedPod {
     var needsSchedulerToBind: Bool {
         guard self.mechanism != .binding, self.state.boxedConstraints != nil else { return false }
         return !self.state.constraints.deviceClaims.isEmpty || !self.state.origins.unboundClaims.isEmpty
+    }
+}
+
+extension PodState {
+    /// Whether a host port or a required anti-affinity of this pod keeps the other one off its node.
+    fileprivate func repels(_ other: PodState) -> Bool {
+        guard self.hasHostPorts || self.keepsOthersAway else { return false }
+        return self.constraints.hostPorts.contains { other.constraints.hostPorts.contains(where: $0.conflicts) }
+            || self.constraints.requiredPodAntiAffinity.contains {
+                $0.matches(namespace: other.key.namespace, labels: other.labels)
+            }
     }
 }
