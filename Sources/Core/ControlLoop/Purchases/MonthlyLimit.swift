@@ -13,6 +13,8 @@ struct MonthlyLimit: Sendable {
     /// The sum by which the limit is lowered.
     private var deductedMicroUSD = Int64.max
     private var nextRead = Instant.min
+    /// An earlier read for a launch that the record lacks.
+    private var launchRead: Instant = .max
     private var isBusy = false
     /// Nil if nobody keeps a record. The whole limit is then left.
     private let intervalMillis: Int64?
@@ -41,15 +43,15 @@ struct MonthlyLimit: Sendable {
     }
 
     /// When the record is read next; nil without a limit, or while a call is in progress.
-    var deadline: Instant? { self.isBusy || self.limitMicroUSD == nil ? nil : self.nextRead }
+    var deadline: Instant? { self.isBusy || self.limitMicroUSD == nil ? nil : min(self.nextRead, self.launchRead) }
 
     /// Records the higher price soon. A later leader would not count a machine that it deletes before its first read.
-    mutating func noteLaunch(_ now: Instant) { self.nextRead = min(self.nextRead, now + Self.launchDelayMillis) }
+    mutating func noteLaunch(_ now: Instant) { self.launchRead = min(self.launchRead, now + Self.launchDelayMillis) }
 
     /// Requests a read if one is due.
     mutating func step(_ outbox: inout Outbox, _ now: Instant) {
         guard let due = self.deadline, due <= now else { return }
-        self.isBusy = true
+        (self.isBusy, self.launchRead) = (true, .max)
         outbox.ask(.spending(.read))
     }
 
