@@ -18,10 +18,9 @@ extension Auditor {
     mutating func checkOrdinaryPods(in purchases: [Purchase], of replica: SimulatedReplica, _ world: ChaosWorld) {
         guard world.neighbour != nil else { return }
         // Any member may get the machine that a gang needs for a successor.
-        let displaced: Set<PodGroupKey> = Set(
-            replica.view.pods.values.filter { $0.state.node.map(self.noticedNodes.contains) ?? false }.compactMap(
-                \.state.group))
-        for purchase in purchases where !purchase.pods.isEmpty && purchase.group.map(displaced.contains) != true {
+        let displaced: [PodGroupKey] = replica.view.pods.values
+            .filter { $0.state.node.map(self.noticedNodes.contains) ?? false }.compactMap(\.state.group)
+        for purchase in purchases where purchase.pods.count > displaced.count(where: { $0 == purchase.group }) {
             if purchase.pods.allSatisfy({ replica.view.pods[$0]?.isOrdinaryAndPending == true }) {
                 self.report("\(purchase.offering) is bought for the ordinary pods \(purchase.pods) at \(world.now)")
             }

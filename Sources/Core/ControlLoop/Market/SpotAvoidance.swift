@@ -65,7 +65,7 @@ struct SpotAvoidance: Sendable {
     }
 
     /// Excuses the pods that no purchase serves. A job waits if its machines are only sold out for now, and an anchor does not.
-    /// Nor does an anchor wait whose claim is allocated on a spot node.
+    /// Nor does an anchor wait whose claim is allocated already, because no new node can serve it.
     ///
     /// - Returns: These pods.
     mutating func excuse(_ unserved: [UnservedPod], among pending: [PendingPod]) -> [PodKey] {
