@@ -54,10 +54,11 @@ struct RefusalRecord {
             entry.divisibleCount = claim.minCount < claim.count ? claim.count : 0
             defer { self.refused[process, default: [:]][claim.offering] = entry }
             // Launches that were decided together report the same shortage.
-            let backoffMillis: Int64 = max(entry.lastMillis, self.denialMillis[process]?[claim.pool] ?? .min)
+            let backoffMillis: Int64 = max(
+                entry.count == 0 ? .min : entry.lastMillis, self.denialMillis[process]?[claim.pool] ?? .min)
             entry.lastMillis = time
             if case .refused(.denied) = result { self.denialMillis[process, default: [:]][claim.pool] = time }
-            guard entry.count == 0 || claim.sinceMillis > backoffMillis else { return }
+            guard claim.sinceMillis > backoffMillis else { return }
             // An order that is repeated with fewer nodes does not lengthen the back-off.
             if entry.divisibleCount == 0 || !self.takesOrders { entry.count += 1 }
             (entry.atMillis, entry.worldMillis) = (time, worldMillis)

@@ -94,7 +94,18 @@ struct Auditor {
                 let pod = replica.loop.pod(member)?.state
                 return pod?.group == key && (pod?.node != nil || replica.loop.isActing(on: member))
             }
-            if placed + kept < group.minMember {
+            // Members that were released before may be bound as soon as the others are being placed.
+            let isNews: Bool = members.contains {
+                going[$0.state.key] != replica.committed[$0.state.key] && $0.pinnedNode == nil
+            }
+            let coming: Int =
+                isNews
+                ? 0
+                : members.count {
+                    $0.state.node == nil && $0.pinnedNode == nil && going[$0.state.key] != $0.uid
+                        && replica.loop.isActing(on: $0.state.key)
+                }
+            if placed + kept + coming < group.minMember {
                 self.report("gang \(key) is released with \(placed) of at least \(group.minMember) members at \(now)")
             }
         }
@@ -258,9 +269,12 @@ struct Auditor {
             }
             // A pod that may use only some models is told what it lacks, if it fits on no node at all. It must
             // still preempt on those models.
+            let unguaranteed: [NodeName] = cluster.nodes.map(\.name).filter {
+                world.hasTeams && world.guarantees(of: world.teamShares.model(of: $0)).isEmpty
+            }
             let confined: [PodKey: [NodeName]] = self.podsThatMayNotBorrow(
                 in: cluster, reportedAs: [.insufficientGPUs, .insufficientCPU], world
-            ).filter { !$0.value.isEmpty }
+            ).mapValues { $0 + unguaranteed }.filter { !$0.value.isEmpty }
             let preemptions: [Preemption] = try (confined.isEmpty ? plan : planned(confined: confined)).preemptions
             let open = preemptions.first { preemption in
                 !self.needsGuaranteedVictims(preemption, world)
