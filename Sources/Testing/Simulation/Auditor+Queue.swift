@@ -67,7 +67,7 @@ extension Auditor {
         guard let gang = held.workload.gang, let seconds = pod.runTime.statedSeconds else { return false }
         let end: Int64 = placements.atMillis / 1000 + seconds
         return placements.plan.reservations.contains {
-            $0.group == gang && $0.standIn == nil && $0.nodes.contains(node) && end <= $0.lendsUntilSeconds ?? .min
+            $0.group == gang && $0.nodes.contains(node) && end <= $0.lendsUntilSeconds ?? .min
         }
     }
 
@@ -137,6 +137,22 @@ extension Auditor {
         }
     }
 
+    /// Whether the entry's nodes may be kept for pods that go first, and for whose end it cannot wait: those that
+    /// kube-scheduler has nominated, or the members of a gang that has lost all.
+    private static func isKeptFromNodes(_ entry: QueueEntry, in placements: PublishedPlan, _ world: ChaosWorld) -> Bool
+    {
+        let pods: [PodState] = placements.snapshot.pods
+        guard let own = pods.first(where: { $0.key == entry.pods.first }) else { return false }
+        return pods.contains { other in
+            guard other.node == nil, other.usesDevices, other.priority >= entry.priority,
+                other.nominatedNode.flatMap({ world.store.nodes[$0] }).map(own.couldUseDevices) == true
+            else { return false }
+            if case .foreignScheduler = other.schedulingPhase { return true }
+            guard other.standIn?.cause == .lostMember, let gang = other.standIn?.workload.gang else { return false }
+            return !pods.contains { $0.group == gang && $0.node != nil && !$0.isTerminating }
+        }
+    }
+
     mutating func checkQueue(_ world: ChaosWorld) {
         guard let leader = world.leaseHolder.map({ world.replicas[$0] }), leader.isAlive, leader.loop.isLeader,
             let published = leader.loop.published, let decided = leader.loop.placements
@@ -154,7 +170,7 @@ extension Auditor {
                     && Self.holdsByGuarantee($0, in: decided, world.teamShares)
             }
             guard !hasStarted, !yields, !Self.isFirstOnOtherModels(entry, in: published.plan, world),
-                held.isDisjoint(with: entry.pods),
+                held.isDisjoint(with: entry.pods), !Self.isKeptFromNodes(entry, in: decided, world),
                 entry.pods.allSatisfy({
                     leader.pod($0).map { $0.state.node == nil && $0.mayReserve && !$0.isPinnedByUs } ?? false
                 })
