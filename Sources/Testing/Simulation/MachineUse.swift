@@ -123,6 +123,15 @@ struct MachineUse {
         }
     }
 
+    /// Whether a launch that Berth gave up at about that time has brought a machine after all, and pods use it.
+    private func hasSurplus(_ order: Order, _ world: ChaosWorld) -> Bool {
+        world.cloud.living.contains { machine in
+            world.store.claims[machine.token]?.phase == .closing
+                && abs(machine.bornMillis - order.millis) <= Self.lagMillis
+                && self.usedNodes.contains(NodeName(machine.id.rawValue))
+        }
+    }
+
     /// Call it when the machine ends.
     func finding(about machine: SimulatedCloud.Instance, _ world: ChaosWorld) -> String? {
         guard let order = self.orders[machine.token], !self.usedNodes.contains(NodeName(machine.id.rawValue)),
@@ -140,7 +149,7 @@ struct MachineUse {
             .contains(where: world.auditor.noticedNodes.contains)
         guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded, !hasLaterWork,
             !Self.hasFilledGap(order, world), !self.hasRecoveryOrDenial(order, world),
-            !self.hasPassedHold(order, token: machine.token, world)
+            !self.hasPassedHold(order, token: machine.token, world), !self.hasSurplus(order, world)
         else { return nil }
         let fate: String = order.pods.allSatisfy(self.startedPods.contains) ? "had other nodes" : "did not start"
         return "no pod has used \(machine.id) of \(machine.token): \(order.pods) \(fate), at \(world.now)"
