@@ -8,7 +8,7 @@ extension Auditor {
     private static let patienceMillis: Int64 = 60_000
 
     /// Reports a pod that is sent to capacity which is kept for another workload of its own priority. A gang may
-    /// take what another one would use for members above its minimum.
+    /// take what another one would use for members above its minimum. A gang that is whole again keeps nothing.
     mutating func checkStandIns(
         _ actions: [Action], in placements: PublishedPlan, _ policy: QueuePolicy, atMillis now: Int64
     ) {
@@ -42,9 +42,8 @@ extension Auditor {
                 // `takes` does not count claimed devices.
                 let claimedCount: Int = others.reduce(standIn.deviceCount) { $0 + $1.claimedDevices.count }
                 if standIn.claimsDevices, claimedCount > node.claimableDevices?.devices.count ?? 0 { continue }
-                if pod.group != nil, let gang = held.workload.gang, Self.lacksOnlyExtraMembers(gang, in: placements) {
-                    continue
-                }
+                let waitingCount: Int? = held.workload.gang.flatMap { Self.extraMembers(of: $0, in: placements) }
+                if let waitingCount, waitingCount > 0 ? pod.group != nil : held.cause == .lostMember { continue }
                 if held.cause == .lostMember, Self.takesBack(pod, from: standIn, in: placements, policy) { continue }
                 if Self.backfills(pod, on: name, for: held, in: placements) { continue }
                 if held.cause == .newNodes {
@@ -95,13 +94,13 @@ extension Auditor {
         }
     }
 
-    /// Whether the gang has its minimum after the plan, and still has a pending member.
-    private static func lacksOnlyExtraMembers(_ gang: PodGroupKey, in placements: PublishedPlan) -> Bool {
+    /// How many members are still pending after the plan; nil unless the gang has its minimum by then.
+    private static func extraMembers(of gang: PodGroupKey, in placements: PublishedPlan) -> Int? {
         let (snapshot, assigned) = (placements.snapshot, Set(placements.plan.assignments.map(\.pod)))
-        guard let minimum = snapshot.groups.first(where: { $0.key == gang })?.minMember else { return false }
+        guard let minimum = snapshot.groups.first(where: { $0.key == gang })?.minMember else { return nil }
         let members = snapshot.pods.filter { $0.group == gang && !$0.isTerminating }
-        return members.count { $0.node != nil || assigned.contains($0.key) } >= minimum
-            && members.contains { $0.schedulingPhase == .pending && !assigned.contains($0.key) }
+        guard members.count(where: { $0.node != nil || assigned.contains($0.key) }) >= minimum else { return nil }
+        return members.count { $0.schedulingPhase == .pending && !assigned.contains($0.key) }
     }
 
     /// Whether the entry's team has a guarantee, and an older workload has reserved nodes of a model outside it. The entry
