@@ -43,9 +43,12 @@ extension ChaosWorld {
             self.queue.schedule(.kubeletStep(.pushImage(workload: "w0")), atMillis: self.options.chaosMillis)
             self.addWork(count: 2, isGang: true)
         case .repair:
-            self.addNodes(3)
+            self.addPool(maxNodes: 2)
+            self.addNodes(4)
+            for name in ["n2", "n3"] { self.store.put(.simulated(name, Hardware(devices: 8), rack: "r1")) }
             self.health.repairs = true
-            self.addWork(count: 2, isGang: self.generator.once(in: 2))
+            // Its rack has no other node, so the gang must move as a whole.
+            self.addWork(count: 2, isGang: true) { $0.requiredLevel = 0 }
         case .reclaimedGang:
             self.addPool(maxNodes: 6)
             self.addWork(count: 2, isGang: true) { $0.requiredLevel = 0 }
