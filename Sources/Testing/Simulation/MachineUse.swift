@@ -116,9 +116,7 @@ struct MachineUse {
                 return higher.contains { order.pods.contains($0.key) }
                     || !higher.isEmpty && members.contains { !node.takes($0, beside: higher) }
             }
-            let ordinary: [PodState] = others.filter {
-                !$0.isPlacedByBerth && !($0.state.usesDevices && $0.observed.asksExtender)
-            }.map(\.state)
+            let ordinary: [PodState] = others.filter { !$0.isPlacedByBerth && !$0.state.usesDevices }.map(\.state)
             return !higher.isEmpty || !ordinary.isEmpty && buyers.contains { !node.takes($0, beside: ordinary) }
         }
     }
