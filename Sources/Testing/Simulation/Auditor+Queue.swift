@@ -42,7 +42,7 @@ extension Auditor {
                 // `takes` does not count claimed devices.
                 let claimedCount: Int = others.reduce(standIn.deviceCount) { $0 + $1.claimedDevices.count }
                 if standIn.claimsDevices, claimedCount > node.claimableDevices?.devices.count ?? 0 { continue }
-                let waitingCount: Int? = held.workload.gang.flatMap { Self.extraMembers(of: $0, in: placements) }
+                let waitingCount: Int? = held.workload.gang.flatMap { Self.extraPendingCount(of: $0, in: placements) }
                 if let waitingCount, waitingCount > 0 ? pod.group != nil : held.cause == .lostMember { continue }
                 if held.cause == .lostMember, Self.takesBack(pod, from: standIn, in: placements, policy) { continue }
                 if Self.backfills(pod, on: name, for: held, in: placements) { continue }
@@ -95,7 +95,7 @@ extension Auditor {
     }
 
     /// How many members are still pending after the plan; nil unless the gang has its minimum by then.
-    private static func extraMembers(of gang: PodGroupKey, in placements: PublishedPlan) -> Int? {
+    private static func extraPendingCount(of gang: PodGroupKey, in placements: PublishedPlan) -> Int? {
         let (snapshot, assigned) = (placements.snapshot, Set(placements.plan.assignments.map(\.pod)))
         guard let minimum = snapshot.groups.first(where: { $0.key == gang })?.minMember else { return nil }
         let members = snapshot.pods.filter { $0.group == gang && !$0.isTerminating }
@@ -138,8 +138,9 @@ extension Auditor {
 
     /// Whether the entry's nodes may be kept for pods that go first, and for whose end it cannot wait: those that
     /// kube-scheduler has nominated, or the members of a gang that has lost all.
-    private static func isKeptFromNodes(_ entry: QueueEntry, in placements: PublishedPlan, _ world: ChaosWorld) -> Bool
-    {
+    private static func mayBeKeptFromNodes(
+        _ entry: QueueEntry, in placements: PublishedPlan, _ world: ChaosWorld
+    ) -> Bool {
         let pods: [PodState] = placements.snapshot.pods
         guard let own = pods.first(where: { $0.key == entry.pods.first }) else { return false }
         return pods.contains { other in
@@ -169,7 +170,7 @@ extension Auditor {
                     && Self.holdsByGuarantee($0, in: decided, world.teamShares)
             }
             guard !hasStarted, !yields, !Self.isFirstOnOtherModels(entry, in: published.plan, world),
-                held.isDisjoint(with: entry.pods), !Self.isKeptFromNodes(entry, in: decided, world),
+                held.isDisjoint(with: entry.pods), !Self.mayBeKeptFromNodes(entry, in: decided, world),
                 entry.pods.allSatisfy({
                     leader.pod($0).map { $0.state.node == nil && $0.mayReserve && !$0.isPinnedByUs } ?? false
                 })

@@ -95,11 +95,11 @@ struct Auditor {
                 return pod?.group == key && (pod?.node != nil || replica.loop.isActing(on: member))
             }
             // Members that were released before may be bound as soon as the others are being placed.
-            let isNews: Bool = members.contains {
+            let releasesMember: Bool = members.contains {
                 going[$0.state.key] != replica.committed[$0.state.key] && $0.pinnedNode == nil
             }
             let coming: Int =
-                isNews
+                releasesMember
                 ? 0
                 : members.count {
                     $0.state.node == nil && $0.pinnedNode == nil && going[$0.state.key] != $0.uid

@@ -2,8 +2,8 @@ import SchedulingModel
 
 extension NodeLaunches {
     /// By token: the nodes that have registered before the provider has named the launch's machines, as far as they
-    /// look like those. Gangs choose first, because a single pod starts at once and cannot give back a wrong guess.
-    /// Then the oldest launch does.
+    /// look like those. Launches for gangs choose first, then the oldest. A single pod starts at once, so a wrong
+    /// match could not be corrected.
     ///
     /// - Complexity: O(nodes) while the provider has yet to answer a launch.
     func earlyNodes(_ view: PoolView) -> [String: [NodeName]] {
