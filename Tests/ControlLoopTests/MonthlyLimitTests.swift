@@ -69,6 +69,23 @@ struct MonthlyLimitTests {
         #expect(world.take(\.recordCalls).contains { $0.failure == .spending(.failed) })
     }
 
+    @Test("a new leader renews the record at once, and soon again after a failure")
+    func newLeader() {
+        var loop = Self.loop()
+        func reads(_ events: [Event], atMillis now: Int64) -> Bool {
+            loop.step(events, atMillis: now).recordCalls.contains(.spending(.read))
+        }
+        let pools = loop.declaredPools
+        loop = ControlLoop(configuration: loop.configuration)
+        #expect(reads([.observed(ObservedCluster(nodes: [], pools: pools))], atMillis: 0))
+        loop.receive(.spending(.read(MonthlySpending(atSeconds: Self.start))), atMillis: 0)
+        #expect(!reads([], atMillis: 1000))
+        #expect(reads([.leadershipGained, .observed(ObservedCluster(nodes: [], pools: pools))], atMillis: 2000))
+        loop.receive(.spending(.failed), atMillis: 2000)
+        #expect(!reads([], atMillis: 6999))
+        #expect(reads([], atMillis: 7000))
+    }
+
     @Test("a record from the future does not stop the count")
     func future() {
         var record = MonthlySpending(atSeconds: 4_000_000_000)

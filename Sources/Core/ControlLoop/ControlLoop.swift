@@ -187,7 +187,7 @@ public struct ControlLoop: Sendable {
         self.holdRecord.step(self.holds, self.moves.history, self.role, self.configuration, &self.outbox, now)
         if self.launches.takeMarketNews() { self.marketRecord.noteChange() }
         self.marketRecord.step(self.launches.market, self.role, pools: self.declaredPools, &self.outbox, now)
-        self.monthlyLimit.step(&self.outbox, now)
+        self.monthlyLimit.step(mayWrite: self.isLeader && self.hasSynced, &self.outbox, now)
     }
 
     private mutating func passStandInsToOwners() {

@@ -13,14 +13,17 @@ struct MonthlyLimit: Sendable {
     /// The sum by which the limit is lowered.
     private var deductedMicroUSD = Int64.max
     private var nextRead = Instant.min
-    /// An earlier read for a launch that the record lacks.
-    private var launchRead: Instant = .max
+    /// A read before `nextRead`, because the record may lack a launch.
+    private var earlyRead: Instant = .max
     private var isBusy = false
+    /// Whether this process could write at the last step.
+    private var couldWrite: Bool = false
     /// Nil if nobody keeps a record. The whole limit is then left.
     private let intervalMillis: Int64?
 
     /// Launches within this time share one write.
     private static let launchDelayMillis: Int64 = 2000
+    private static let retryMillis: Int64 = 5000
 
     init(_ configuration: ControlLoopConfiguration) { self.intervalMillis = configuration.spendingIntervalMillis }
 
@@ -43,15 +46,17 @@ struct MonthlyLimit: Sendable {
     }
 
     /// When the record is read next; nil without a limit, or while a call is in progress.
-    var deadline: Instant? { self.isBusy || self.limitMicroUSD == nil ? nil : min(self.nextRead, self.launchRead) }
+    var deadline: Instant? { self.isBusy || self.limitMicroUSD == nil ? nil : min(self.nextRead, self.earlyRead) }
 
     /// Records the higher price soon. A later leader would not count a machine that it deletes before its first read.
-    mutating func noteLaunch(_ now: Instant) { self.launchRead = min(self.launchRead, now + Self.launchDelayMillis) }
+    mutating func noteLaunch(_ now: Instant) { self.earlyRead = min(self.earlyRead, now + Self.launchDelayMillis) }
 
-    /// Requests a read if one is due.
-    mutating func step(_ outbox: inout Outbox, _ now: Instant) {
+    /// Requests a read if one is due. A new leader reads at once, because it may crash before the interval has passed.
+    mutating func step(mayWrite: Bool, _ outbox: inout Outbox, _ now: Instant) {
+        if mayWrite, !self.couldWrite, !self.isBusy { self.earlyRead = now }
+        self.couldWrite = mayWrite
         guard let due = self.deadline, due <= now else { return }
-        (self.isBusy, self.launchRead) = (true, .max)
+        (self.isBusy, self.earlyRead) = (true, .max)
         outbox.ask(.spending(.read))
     }
 
@@ -63,6 +68,7 @@ struct MonthlyLimit: Sendable {
         _ configuration: ControlLoopConfiguration, _ outbox: inout Outbox, _ now: Instant
     ) {
         (self.isBusy, self.nextRead) = (false, now + (self.intervalMillis ?? 0))
+        if case .failed = result, mayWrite { self.nextRead = min(self.nextRead, now + Self.retryMillis) }
         let rate: Int64 = machines.reduce(0) { $0.addingSaturated($1.pricePerHourMicroUSD) }
         self.take(result, perHourMicroUSD: rate, atSeconds: configuration.wallTime(at: now).seconds)
         guard case .read = result, mayWrite, let record = self.record else { return }
