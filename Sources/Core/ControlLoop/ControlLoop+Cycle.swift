@@ -88,6 +88,7 @@ extension ControlLoop {
         let isIdle: Bool =
             plan.reservations.isEmpty && delayed.isEmpty && self.holds.nominations.nodes.isEmpty
             && self.cluster.nominees.isEmpty && !self.configuration.nominatesPlannedPods
+            && !self.mayKeepBoughtNodes
         guard self.configuration.writesNominations, !isIdle else { return }
         // The closure would copy the whole loop.
         var own: [Preemption] = plan.preemptions.isEmpty ? [] : plan.preemptions.filter(self.isCarriedOutByBerth)
@@ -96,6 +97,11 @@ extension ControlLoop {
         self.nominate(plan, preempting: own, delayed: delayed, now)
         let due: [Preemption] = own.isEmpty ? [] : self.grounds.due(among: own)
         self.evict(self.preemptions.begin(due, isBlind: self.isBlind, self.configuration, now))
+    }
+
+    private var mayKeepBoughtNodes: Bool {
+        self.configuration.nominatesReleases
+            && !(self.kept.decided.boughtNodes.isEmpty && self.holds.nominations.hiddenPods.isEmpty)
     }
 
     private mutating func nominate(_ plan: Plan, preempting own: [Preemption], delayed: [Assignment], _ now: Instant) {
@@ -109,6 +115,11 @@ extension ControlLoop {
         var places: [Assignment] = own.isEmpty ? reserved : own.flatMap(\.reservations) + reserved
         // Even an empty list would copy the places if it were appended as a whole.
         for place in delayed + self.plannedForOthers(plan) { places.append(place) }
+        if self.mayKeepBoughtNodes {
+            let kept: [PodKey: NodeName] = view.placesOnBoughtNodes(
+                self.kept.decided, after: self.holds.nominations.onBoughtNodes, besides: places)
+            self.holds.nominations.keepBoughtNodes(kept, view)
+        }
         self.holds.nominations.replace(by: places, reserved: reserved, view, &self.outbox)
     }
 

@@ -84,7 +84,7 @@ public struct BerthConfiguration: Hashable, Sendable {
     public enum Nominations: String, Hashable, Sendable, CaseIterable {
         /// Pods for which other pods are evicted.
         case preemptors
-        /// Pods whose scheduling gate is about to be removed.
+        /// Pods whose scheduling gate is about to be removed, and gated members that keep the nodes bought for their gang.
         case released
         /// Also single pods without a gate, which kube-scheduler places by itself.
         case planned

@@ -49,6 +49,7 @@ extension ControlLoop {
         facts.gatheringGroups = gathering
         facts.pods = self.pinned.podsToCompare(now).union(self.decisions.refusals.keys).union(self.preemptions.pods)
         facts.nominations = self.holds.nominations.nodes
+        facts.hiddenNominees = self.holds.nominations.hiddenPods
         if !self.moves.forGangs.isIdle { facts.pods.formUnion(self.moves.forGangs.awaiting) }
         for group in gathering { facts.pods.formUnion(self.cluster.members(of: group).map(\.state.key)) }
         facts.closedNodes = view.closedNodes()

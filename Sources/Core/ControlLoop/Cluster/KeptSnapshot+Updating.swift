@@ -61,6 +61,9 @@ extension KeptSnapshot {
             for (pod, node) in before.nominations where decided.nominations[pod] != node { pods.insert(pod) }
             for pod in decided.nominations.keys where before.nominations[pod] == nil { pods.insert(pod) }
         }
+        if before.hiddenNominees != decided.hiddenNominees {
+            pods.formUnion(before.hiddenNominees.symmetricDifference(decided.hiddenNominees))
+        }
         pods.formUnion(Array(before.standIns.keys) + decided.standIns.keys)
         pods.formUnion(decided.probation.affectedPods(since: before.probation, in: planned.view.cluster))
         pods.formUnion(before.idlePods.symmetricDifference(decided.idlePods))

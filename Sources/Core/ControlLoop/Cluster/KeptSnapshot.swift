@@ -63,6 +63,8 @@ struct DecidedFacts {
     /// The pods whose state depends on the time or on other pods. Each cycle compares them again.
     var pods: Set<PodKey> = []
     var nominations: [PodKey: NodeName] = [:]
+    /// See `Nominations.hiddenPods`.
+    var hiddenNominees: Set<PodKey> = []
     var endSecondsByMachine: [MachineID: Int64] = [:]
     var spotMachines: Set<MachineID> = []
     /// Leaf groups (groups without subgroups) whose member pods may still be being created.

@@ -122,8 +122,14 @@ struct PlannedCluster {
         }
         if let group = state.group, self.unsettledGroups.contains(group) { state.isProtected = true }
         guard state.node == nil else { return state }
-        if let node = self.decided.nominations[state.key] { state.nominatedNode = node }
         if let node = self.decided.boughtNodes[state.key] { state.boughtNode = node }
+        // A nomination that only keeps a bought node is no reservation. An earlier leader may have written it.
+        if state.nominatedNode != nil, state.group != nil, pod.mechanism == .gate,
+            state.boughtNode != nil || self.decided.hiddenNominees.contains(state.key)
+        {
+            state.nominatedNode = nil
+        }
+        if let node = self.decided.nominations[state.key] { state.nominatedNode = node }
         if self.newNodeWaits.contains(state.key) { state.queueStanding = .awaitsNewNode }
         self.moves.apply(to: &state, self.view.now)
         if self.view.configuration.isPlacedByOthers(pod) || !pod.canUseNominatedNodes { state.mayBorrow = false }

@@ -7,6 +7,10 @@ import SchedulingModel
 /// and a restarted process find them.
 struct Nominations: Sendable {
     private(set) var nodes: [PodKey: NodeName] = [:]
+    /// See `ClusterView.placesOnBoughtNodes`. These are only written. A plan would take them for reservations.
+    private(set) var onBoughtNodes: [PodKey: NodeName] = [:]
+    /// The waiting pods that are or were in `onBoughtNodes`. The watch may still show that nomination.
+    private(set) var hiddenPods: Set<PodKey> = []
     private var writes: [PodKey: RetryState] = [:]
 
     /// The nominations that the watch has shown.
@@ -21,8 +25,19 @@ struct Nominations: Sendable {
 
     subscript(pod: PodKey) -> NodeName? { self.nodes[pod] }
 
+    private func wantedNode(of pod: PodKey) -> NodeName? { self.nodes[pod] ?? self.onBoughtNodes[pod] }
+
     mutating func forget(_ pod: PodKey) {
+        self.onBoughtNodes[pod] = nil
+        if self.hiddenPods.contains(pod) { self.hiddenPods.remove(pod) }
         (self.nodes[pod], self.writes[pod], self.shown[pod], self.paidOff[pod]) = (nil, nil, nil, nil)
+    }
+
+    /// Replaces `onBoughtNodes`. The next call of `replace` writes them.
+    mutating func keepBoughtNodes(_ places: [PodKey: NodeName], _ view: ClusterView) {
+        self.onBoughtNodes = places
+        let hidden: Set<PodKey> = self.hiddenPods.filter { view.pods[$0]?.state.node == nil }.union(places.keys)
+        if hidden != self.hiddenPods { self.hiddenPods = hidden }
     }
 
     /// Replaces all nominations, and writes those that the pods do not show.
@@ -35,7 +50,8 @@ struct Nominations: Sendable {
         if places.count != before.count || places.contains(where: { before[$0.pod] != $0.node }) {
             self.nodes = Dictionary(places.map { ($0.pod, $0.node) }) { $1 }
         }
-        var differing: [PodKey] = view.cluster.nominees.keys.filter { self.nodes[$0] == nil }
+        var differing: [PodKey] = view.cluster.nominees.keys.filter { self.wantedNode(of: $0) == nil }
+        for (key, node) in self.onBoughtNodes where view.cluster.nominees[key] != node { differing.append(key) }
         for (key, node) in self.nodes where view.cluster.nominees[key] != node { differing.append(key) }
         guard !differing.isEmpty else { return }
         // kube-scheduler clears the nomination whenever it tries such a pod. The extender keeps the reservation
@@ -45,7 +61,7 @@ struct Nominations: Sendable {
             guard let pod = view.pods[key], pod.state.node == nil, view.decisions.assignment(of: key) == nil,
                 self.mayChangeNomination(pod, before: before[key], view)
             else { continue }
-            let wanted: NodeName? = self.nodes[key]
+            let wanted: NodeName? = self.wantedNode(of: key)
             guard pod.state.nominatedNode != wanted, self.writes[key]?.isFree(view.now) ?? true else { continue }
             if writtenOnce.contains(key), wanted != nil, self.shown[key] == wanted { continue }
             self.write(wanted, to: pod, &outbox, view.now)
@@ -89,7 +105,7 @@ struct Nominations: Sendable {
     mutating func finishWrite(_ id: ActionID, of pod: PodState, _ outbox: inout Outbox, _ now: Instant) {
         guard let write = self.writes[pod.key], write.busy == id else { return }
         let retry: Instant = now + outbox.waitMillis(after: write.failures)
-        if pod.nominatedNode == self.nodes[pod.key] {
+        if pod.nominatedNode == self.wantedNode(of: pod.key) {
             self.writes[pod.key] = nil
         } else {
             self.writes[pod.key]?.fail(retryAtMillis: retry)
@@ -98,7 +114,7 @@ struct Nominations: Sendable {
 
     /// Cancels the retry of a write if the watch now shows the intended nomination.
     mutating func noteShown(_ node: NodeName?, of pod: PodKey) {
-        guard node == self.nodes[pod] else { return }
+        guard node == self.wantedNode(of: pod) else { return }
         self.writes[pod]?.retryMillis = .min
         self.shown[pod] = node
     }
