@@ -147,6 +147,20 @@ struct AuditorEndTests {
         #expect(finding(isForgotten: true) == nil)
     }
 
+    @Test("an empty successor that Berth cannot trace, and does not report")
+    func unreportedSuccessor() {
+        let finding = Self.bought { world in
+            let m0 = MachineID("m0")
+            world.cloud.end(m0)
+            let successor = world.cloud.replace(m0, atMillis: 1).flatMap { world.cloud.instances[$0] }
+            if let node = successor.flatMap(world.cloud.node) { world.store.put(node) }
+            world.store.remove(NodeName("m0"))
+            world.store.removeClaim("t")
+            world.auditor.forgottenMachines = [m0]
+        }
+        #expect(finding == "machine m1 is empty and in no claim, and no plan says so")
+    }
+
     @Test("a claim without machines, or with one that is gone")
     func claims() {
         #expect(Self.bought { _ = $0.store.record(Self.claim([], token: "u")) } == "claim u stands for nothing")

@@ -25,6 +25,8 @@ public struct PublishedPlan: Sendable {
     package var launchFailures: [PodKey: LaunchFailure] = [:]
     /// Bought nodes that no workload uses and that are not scaled down. Empty on a replica that does not lead.
     public var keptNodes: [KeptNode] = []
+    /// Empty nodes in a pool that Berth has no record of buying. Empty on a replica that does not lead.
+    package var unownedEmptyNodes: [NodeName] = []
     /// For each pod that waits for a node that has joined but is still starting, that node.
     public var startingNodes: [PodKey: NodeName] = [:]
     /// Started gangs that broken nodes affect, sorted by key.

@@ -83,6 +83,7 @@ extension Auditor {
                 return "\(name) keeps \(taint.key)"
             }
         }
+        if let finding = self.untraceableFinding(of: world) { return finding }
         for pool in world.cloud.pools {
             if let finding = self.keptFinding(pool, living.filter { $0.pool == pool.name }, world) { return finding }
         }
@@ -105,6 +106,17 @@ extension Auditor {
     private func isUntraceable(_ machine: SimulatedCloud.Instance, _ cloud: SimulatedCloud) -> Bool {
         guard let lost = machine.predecessor.flatMap({ cloud.instances[$0] }) else { return false }
         return self.forgottenMachines.contains(lost.id) || self.isUntraceable(lost, cloud)
+    }
+
+    /// Berth must report an empty machine that it cannot trace, because nobody else would remove it.
+    private func untraceableFinding(of world: ChaosWorld) -> String? {
+        let reported: [NodeName] =
+            world.leaseHolder.flatMap { world.replicas[$0].loop.published?.unownedEmptyNodes } ?? []
+        let claimed: Set<MachineID> = Set(world.store.claims.values.flatMap(\.machines).map(\.id))
+        return world.cloud.living.filter { self.isUntraceable($0, world.cloud) && !claimed.contains($0.id) }
+            .map { NodeName($0.id.rawValue) }
+            .first { world.store.nodes[$0] != nil && world.store.workPods(on: $0).isEmpty && !reported.contains($0) }
+            .map { "machine \($0) is empty and in no claim, and no plan says so" }
     }
 
     /// Returns a finding if the pool has more or fewer empty nodes than `warmNodes` and `minNodes` require.

@@ -63,6 +63,7 @@ extension PlanReport {
         self.warnings += PlanWarning.ofGuarantees(
             settings.planner.queue, preempts: settings.planner.preempts, in: published.snapshot)
         self.warnings += PlanWarning.ofReservations(published.purchases?.purchases ?? [], from: settings.pools)
+        self.warnings += PlanWarning.ofUnownedNodes(published.unownedEmptyNodes)
         self.noteJoiningGangs()
         self.extendNewNodesToGangs()
         if published.isPaused {

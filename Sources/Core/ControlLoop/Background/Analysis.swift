@@ -44,6 +44,7 @@ package struct Analysis: Sendable {
         published.moveObstacles = self.moveObstacles
         published.anchors = self.anchors
         published.podsWithoutDestination = capacity.podsWithoutDestination
+        published.unownedEmptyNodes = capacity.unownedEmptyNodes
         published.isPaused = view.isPaused
         published.placeholders = view.placeholders.statuses
         published.gangMoves = capacity.gangMove.map { [$0] } ?? moves

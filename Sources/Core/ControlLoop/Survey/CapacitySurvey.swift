@@ -57,6 +57,7 @@ struct CapacityDecision: Sendable {
     /// See `RecentRefusals.failures`.
     var launchFailures: [PodKey: LaunchFailure] = [:]
     var keptNodes: [KeptNode] = []
+    var unownedEmptyNodes: [NodeName] = []
     var podsWithoutDestination: Set<PodKey> = []
     /// Whether each bought node is to have `Taint.kept`.
     var isHiddenByNode: [NodeName: Bool] = [:]

@@ -188,6 +188,7 @@ private struct Draft {
         var decision = outlook.decision(purchases, self.view)
         decision.podsWithoutDestination = drains.pods.subtracting(drained.flatMap(\.pods))
         decision.keptNodes = self.loop.moves.emptying.keptNodes(self.view)
+        decision.unownedEmptyNodes = self.view.unownedEmptyNodes
         decision.isHiddenByNode = self.view.hidingFromKarpenter(held: promised, outlook)
         return decision
     }
