@@ -126,7 +126,11 @@ extension Auditor {
                 && world.workloads.contains { $0.group == gang.key && $0.owns(key) }
         }
         guard members.count + justLost < gang.minMember else { return }
-        let survivors = members.filter { $0.state.runTime.startSeconds.map { $0 * 1000 < settled } ?? false }
+        // A member on a reclaimed machine ends with it.
+        let survivors = members.filter { member in
+            member.state.runTime.startSeconds.map { $0 * 1000 < settled } ?? false
+                && member.state.node.map { world.cloud.reclaimed.contains(MachineID($0.rawValue)) } == false
+        }
         if let guarded = survivors.first(where: { world.store.guards[$0.state.key] != nil }) {
             self.report(
                 "gang \(gang.key) is torn at \(world.now): \(pod.state.key) is evicted, and \(guarded.state.key) cannot be"
