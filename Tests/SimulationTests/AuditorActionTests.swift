@@ -165,6 +165,25 @@ struct AuditorActionTests {
         }
     }
 
+    @Test("the first in the queue needs no reservation only if kube-scheduler's nominees leave it too little")
+    func keptCapacity() {
+        let waiting = Self.pod("a", on: nil, devices: 8).state
+        let entry = QueueEntry(
+            group: nil, pods: [waiting.key], owner: "ml", priority: 0, deviceCount: 8, waitingSinceSeconds: 1,
+            start: .unknown(.noRunTimes))
+        func isExcused(keeping names: [NodeName]) -> Bool {
+            let nominees = names.map { name in
+                var pod = Self.pod("for-\(name)", on: nil, devices: 1).state
+                (pod.schedulingPhase, pod.nominatedNode) = (.foreignScheduler("other"), name)
+                return pod
+            }
+            let nodes = ["n0", "n1"].map { NodeState.simulated($0, Hardware(devices: 8), rack: nil) }
+            return Auditor.needsKeptCapacity(entry, in: ClusterSnapshot(nodes: nodes, pods: [waiting] + nominees))
+        }
+        #expect(!isExcused(keeping: [Self.n0]))
+        #expect(isExcused(keeping: [Self.n0, Self.n1]))
+    }
+
     @Test("a gang member that passes the extender without enough peers")
     func tornGangAtExtender() throws {
         let pods = [Self.pod("a", on: nil, gang: 2), Self.pod("b", on: nil, gang: 2)]

@@ -1,4 +1,5 @@
 import ControlLoop
+import SchedulingCycle
 import SchedulingModel
 
 /// Checks that no workload waits past its bound without a reservation, and that none is kept for nobody. At the end no
@@ -136,21 +137,33 @@ extension Auditor {
         }
     }
 
-    /// Whether the entry's nodes may be kept for pods that go first, and for whose end it cannot wait: those that
-    /// kube-scheduler has nominated, or the members of a gang that has lost all.
-    private static func mayBeKeptFromNodes(
-        _ entry: QueueEntry, in placements: PublishedPlan, _ world: ChaosWorld
-    ) -> Bool {
-        let pods: [PodState] = placements.snapshot.pods
-        guard let own = pods.first(where: { $0.key == entry.pods.first }) else { return false }
-        return pods.contains { other in
-            guard other.node == nil, other.usesDevices, other.priority >= entry.priority,
-                other.nominatedNode.flatMap({ world.store.nodes[$0] }).map(own.couldUseDevices) == true
-            else { return false }
+    /// Whether the entry cannot fit beside the pods that kube-scheduler has nominated, and the gangs that have lost all
+    /// members. Those go first, and a reservation cannot wait for their end.
+    static func needsKeptCapacity(_ entry: QueueEntry, in snapshot: ClusterSnapshot) -> Bool {
+        let keeping: [PodState] = snapshot.pods.filter { other in
+            guard other.node == nil, other.priority >= entry.priority else { return false }
             if case .foreignScheduler = other.schedulingPhase { return true }
             guard other.standIn?.cause == .lostMember, let gang = other.standIn?.workload.gang else { return false }
-            return !pods.contains { $0.group == gang && $0.node != nil && !$0.isTerminating }
+            return !snapshot.pods.contains { $0.group == gang && $0.node != nil && !$0.isTerminating }
+        }.compactMap { other in
+            guard let node = other.nominatedNode, snapshot.nodeIndex(of: node) != nil else { return nil }
+            var pod: PodState = other
+            (pod.schedulingPhase, pod.standIn, pod.group) = (.bound(node), nil, nil)
+            return pod
         }
+        guard !keeping.isEmpty else { return false }
+        let staying: [PodState] = snapshot.pods.filter {
+            entry.pods.contains($0.key)
+                || $0.node != nil && ($0.runsForGood || $0.group != nil && $0.group == entry.group)
+        }
+        var configuration: PlannerConfiguration = PlannerConfiguration()
+        configuration.preempts = false
+        func fits(among pods: [PodState]) -> Bool {
+            let later: ClusterSnapshot = ClusterSnapshot(
+                nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology)
+            return (try? Planner(configuration: configuration).plan(later))?.assignments.isEmpty == false
+        }
+        return fits(among: staying) && !fits(among: staying + keeping)
     }
 
     mutating func checkQueue(_ world: ChaosWorld) {
@@ -170,10 +183,10 @@ extension Auditor {
                     && Self.holdsByGuarantee($0, in: decided, world.teamShares)
             }
             guard !hasStarted, !yields, !Self.isFirstOnOtherModels(entry, in: published.plan, world),
-                held.isDisjoint(with: entry.pods), !Self.mayBeKeptFromNodes(entry, in: decided, world),
+                held.isDisjoint(with: entry.pods),
                 entry.pods.allSatisfy({
                     leader.pod($0).map { $0.state.node == nil && $0.mayReserve && !$0.isPinnedByUs } ?? false
-                })
+                }), !Self.needsKeptCapacity(entry, in: decided.snapshot)
             else { continue }
             doubts.append("\(entry.name) is first and waits past its bound without a reservation")
         }
