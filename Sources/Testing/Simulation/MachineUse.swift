@@ -18,6 +18,12 @@ struct MachineUse {
     private var startedPods: Set<PodKey> = []
     private var lastPodEndMillis: Int64 = .min
     private var lastFaultMillis: Int64 = .min
+    /// Like `lastFaultMillis`, but with the harmless faults, which may delay Berth.
+    private var lastDelayMillis: Int64 = .min
+    private var nominatedNodes: Set<NodeName> = []
+    private var registrationMillis: [NodeName: Int64] = [:]
+    /// The pods that were bound before Berth could nominate a pod to their node, or in spite of a nomination.
+    private var racingPods: Set<PodKey> = []
     private var lastPoolDenialMillis: Int64 = .min
     /// When evictions got a server error, as that of a pod with two budgets does.
     var evictionErrorMillis: [Int64] = []
@@ -27,6 +33,8 @@ struct MachineUse {
 
     /// How far a watch may lag.
     private static let lagMillis: Int64 = 5000
+    /// How long Berth may take from a node's registration to a nomination that kube-scheduler has seen.
+    private static let nominationMillis: Int64 = 2500
     /// How long a fault may go on changing the nodes, for example until a slow machine joins after all.
     private static let faultMillis: Int64 = 120_000
     /// The beginnings of the faults that excuse nothing, because they change no node and no machine.
@@ -52,6 +60,7 @@ struct MachineUse {
 
     mutating func note(_ change: SimulatedStore.Change, atMillis now: Int64) {
         if case .node(let node) = change {
+            if self.registrationMillis[node.name] == nil { self.registrationMillis[node.name] = now }
             if !node.healthFacts.reports.isEmpty {
                 self.faultyNodes.insert(node.name)
             } else if self.faultyNodes.remove(node.name) != nil {
@@ -61,13 +70,21 @@ struct MachineUse {
         if case .podGone = change { self.lastPodEndMillis = now }
         guard case .pod(let pod) = change, !pod.state.isDaemonOrStaticPod else { return }
         if pod.state.isTerminating { self.lastPodEndMillis = now }
-        guard let node = pod.state.node else { return }
+        guard let node = pod.state.node else {
+            if let node = pod.state.nominatedNode, pod.state.group != nil { self.nominatedNodes.insert(node) }
+            return
+        }
         self.usedNodes.insert(node)
-        self.startedPods.insert(pod.state.key)
+        guard self.startedPods.insert(pod.state.key).inserted else { return }
+        let isNewNode: Bool = now - Self.nominationMillis <= self.registrationMillis[node] ?? now
+        if isNewNode || self.nominatedNodes.contains(node) || now - Self.faultMillis <= self.lastDelayMillis {
+            self.racingPods.insert(pod.state.key)
+        }
     }
 
     mutating func note(fault: String, atMillis now: Int64) {
         if !Self.harmlessFaults.contains(where: fault.starts(with:)) { self.lastFaultMillis = now }
+        if !fault.starts(with: "status written") { self.lastDelayMillis = now }
         if fault == "pool call rejected" { self.lastPoolDenialMillis = now }
     }
 
@@ -98,36 +115,47 @@ struct MachineUse {
         }
     }
 
-    /// Whether the order or its gang has lost a machine to a pod that no hold keeps off: one of a higher priority, or an
-    /// ordinary one that leaves too little room. Or whether its pods have taken a machine from a lower priority.
-    private func hasPassedHold(_ order: Order, token: String, _ world: ChaosWorld) -> Bool {
+    /// Whether a machine of the order's gang has gone to pods that Berth could not keep off.
+    private func hasLostMachine(_ order: Order, _ world: ChaosWorld) -> Bool {
         let gangs: Set<PodGroupKey> = Set(order.pods.compactMap { world.store.pods[$0]?.state.group })
         return world.cloud.living.contains { machine in
-            let buyers: [PodState] = self.orders[machine.token]?.pods.compactMap { world.store.pods[$0]?.state } ?? []
-            guard let priority = buyers.map(\.priority).max(),
+            let members: [PodState] = self.buyers(of: machine, world).filter { $0.group.map(gangs.contains) ?? false }
+            guard let priority = members.map(\.priority).max(),
                 let node = world.store.nodes[NodeName(machine.id.rawValue)]
             else { return false }
-            let others: [SimulatedStore.Pod] = world.store.workPods(on: node.name).filter { pod in
-                !buyers.contains { $0.key == pod.key }
-            }
-            let higher: [PodState] = others.map(\.state).filter { $0.priority > priority }
-            guard machine.token == token else {
-                let members: [PodState] = buyers.filter { $0.group.map(gangs.contains) ?? false }
-                return higher.contains { order.pods.contains($0.key) }
-                    || !higher.isEmpty && members.contains { !node.takes($0, beside: higher) }
-            }
-            let ordinary: [PodState] = others.filter { !$0.isPlacedByBerth && !$0.state.usesDevices }.map(\.state)
-            return !higher.isEmpty || !ordinary.isEmpty && buyers.contains { !node.takes($0, beside: ordinary) }
+            let isGated: Bool = world.workloads.contains { $0.group == members[0].group && $0.mechanism == .gate }
+            let passing: [PodState] = world.store.workPods(on: node.name).filter { pod in
+                guard pod.state.priority <= priority else { return true }
+                guard !pod.isPlacedByBerth, !pod.observed.asksExtender || !pod.state.usesDevices else { return false }
+                return !isGated || self.racingPods.contains(pod.state.key)
+            }.map(\.state)
+            return !passing.isEmpty && members.contains { !node.takes($0, beside: passing) }
         }
     }
 
-    /// Whether a launch that Berth gave up at about that time has brought a machine after all, and pods use it.
-    private func hasSurplus(_ order: Order, _ world: ChaosWorld) -> Bool {
-        world.cloud.living.contains { machine in
-            world.store.claims[machine.token]?.phase == .closing
-                && abs(machine.bornMillis - order.millis) <= Self.lagMillis
-                && self.usedNodes.contains(NodeName(machine.id.rawValue))
+    private func buyers(of machine: SimulatedCloud.Instance, _ world: ChaosWorld) -> [PodState] {
+        self.orders[machine.token]?.pods.compactMap { world.store.pods[$0]?.state } ?? []
+    }
+
+    /// Whether pods have got other machines in place of the order's: those of a lower priority, or those that an
+    /// abandoned launch brought at about that time. A pod explains one unused machine, and a member all of its gang's.
+    ///
+    /// - Parameter token: That of the machine that ends.
+    private func hasOtherMachines(_ order: Order, token: String, _ world: ChaosWorld) -> Bool {
+        let pods: [PodState] = world.cloud.living.filter { $0.token != token }.flatMap { machine in
+            let running: [PodState] = world.store.workPods(on: NodeName(machine.id.rawValue)).map(\.state)
+            if world.store.claims[machine.token]?.phase == .closing,
+                abs(machine.bornMillis - order.millis) <= Self.lagMillis
+            {
+                return running
+            }
+            let priority: Int32 = self.buyers(of: machine, world).map(\.priority).max() ?? .max
+            return running.filter { $0.priority > priority && order.pods.contains($0.key) }
         }
+        let earlierCount: Int = world.cloud.instances.values.count {
+            $0.token == token && $0.isGone && !self.usedNodes.contains(NodeName($0.id.rawValue))
+        }
+        return pods.contains { $0.group != nil && order.pods.contains($0.key) } || pods.count > earlierCount
     }
 
     /// Call it when the machine ends.
@@ -147,7 +175,7 @@ struct MachineUse {
             .contains(where: world.auditor.noticedNodes.contains)
         guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded, !hasLaterWork,
             !Self.hasFilledGap(order, world), !self.hasRecoveryOrDenial(order, world),
-            !self.hasPassedHold(order, token: machine.token, world), !self.hasSurplus(order, world)
+            !self.hasLostMachine(order, world), !self.hasOtherMachines(order, token: machine.token, world)
         else { return nil }
         let fate: String = order.pods.allSatisfy(self.startedPods.contains) ? "had other nodes" : "did not start"
         return "no pod has used \(machine.id) of \(machine.token): \(order.pods) \(fate), at \(world.now)"
