@@ -64,6 +64,12 @@ extension ControlLoop {
         self.holds.review(view, isLeader: self.isLeader)
         (facts.standIns, facts.restartedGangs) = (self.holds.standIns(view), self.holds.restartedGangs)
         if !self.launches.table.holdingTokens.isEmpty { self.addLaunchHolds(to: &facts, view) }
+        // A follower's extender would otherwise give bought nodes to other work.
+        if !self.isLeader, let launches = self.launches.followed(self.poolView) {
+            var loop: ControlLoop = self
+            loop.launches = launches
+            self.addLaunchHolds(to: &facts, ClusterView(of: loop, at: view.now))
+        }
         facts.pods.formUnion(facts.restartedGangs.keys.flatMap(view.stayingMembers).map(\.state.key))
         facts.drains = DrainRule(view)
         if facts.drains.isActive { facts.standIns = facts.standIns.mapValues(facts.drains.admitting) }

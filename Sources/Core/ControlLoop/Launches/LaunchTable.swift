@@ -31,7 +31,7 @@ struct LaunchTable: Sendable {
             self.count(self.byToken[token], by: -1)
             self.count(newValue, by: 1)
             self.noteEnds(of: newValue?.claim, replacing: self.byToken[token]?.claim)
-            if let claim = newValue?.claim, claim.group != nil || !claim.work.isEmpty {
+            if newValue?.claim.namesWork == true {
                 if self.byToken[token] == nil { self.holdingTokens.insert(token) }
             } else {
                 self.holdingTokens.remove(token)
@@ -83,4 +83,9 @@ struct LaunchTable: Sendable {
             return !launch.isComplete || !launch.claim.machines.allSatisfy { isUndisturbed($0.id) }
         }
     }
+}
+
+extension LaunchClaim {
+    /// Whether the claim says for which work its machines are kept.
+    var namesWork: Bool { self.group != nil || !self.work.isEmpty }
 }

@@ -29,6 +29,8 @@ struct NodeLaunches: Sendable {
     /// Whether the claims are taken as the complete list of machines.
     private(set) var trustsClaims: Bool
     private var isLeader = false
+    /// On a follower: the claims that may still keep nodes for their work, and when each is late.
+    private var followedHolds: [String: Instant] = [:]
     let configuration: ControlLoopConfiguration
 
     init(_ configuration: ControlLoopConfiguration) {
@@ -40,7 +42,7 @@ struct NodeLaunches: Sendable {
     // MARK: Leadership
 
     mutating func takeOver(_ view: PoolView, _ outbox: inout Outbox) {
-        self.isLeader = true
+        (self.isLeader, self.followedHolds) = (true, [:])
         for claim in self.observed.values { self.adopt(claim, view, &outbox) }
         for pool in view.templates.pools.map(\.name) + self.observed.values.map(\.pool) {
             self.requestList(of: pool, view.now)
@@ -49,6 +51,9 @@ struct NodeLaunches: Sendable {
 
     mutating func stepDown() {
         self.isLeader = false
+        for token in self.table.holdingTokens where self.configuration.servesExtender {
+            self.followedHolds[token] = self.table[token].map(self.joinDeadline)
+        }
         self.table = LaunchTable()
         self.lists = PoolLists()
         self.backoff = PoolBackoffs(self.configuration)
@@ -65,6 +70,14 @@ struct NodeLaunches: Sendable {
         launches.trustsClaims = true
         for claim in self.observed.values { launches.restore(claim, view) }
         launches.retryUnusable(after: view.templates.revisions)
+        return launches
+    }
+
+    /// On a follower, the launches that may keep nodes, as their claims record them. Nil if there are none.
+    func followed(_ view: PoolView) -> NodeLaunches? {
+        guard !self.followedHolds.isEmpty else { return nil }
+        var launches: NodeLaunches = self
+        for case let claim? in self.followedHolds.keys.map({ self.observed[$0] }) { launches.restore(claim, view) }
         return launches
     }
 
@@ -114,10 +127,15 @@ struct NodeLaunches: Sendable {
     /// yet.
     mutating func note(_ token: String, isWanted: Bool) { self.table[token]?.isWanted = isWanted }
 
-    mutating func endHolds(of tokens: [String]) { self.table.endHolds(of: tokens) }
+    mutating func endHolds(of tokens: [String]) {
+        self.table.endHolds(of: tokens)
+        for token in tokens { self.followedHolds[token] = nil }
+    }
 
     /// When the launches that keep nodes for their work are late.
-    var holdDeadlines: [Instant] { self.table.holdingTokens.compactMap { self.table[$0].map(self.joinDeadline) } }
+    var holdDeadlines: [Instant] {
+        self.table.holdingTokens.compactMap { self.table[$0].map(self.joinDeadline) } + self.followedHolds.values
+    }
 
     /// Marks the machine for deletion. `ClusterView.deletions(in:)` decides when it is deleted.
     mutating func delete(_ machine: MachineID, of token: String) {
@@ -193,8 +211,14 @@ struct NodeLaunches: Sendable {
 
     mutating func claimChanged(_ claim: LaunchClaim, _ view: PoolView, _ outbox: inout Outbox) {
         if let known = self.observed[claim.token], known.version > claim.version { return }
-        self.observed[claim.token] = claim
-        guard self.isLeader else { return }
+        let isNew: Bool = self.observed.updateValue(claim, forKey: claim.token) == nil
+        guard self.isLeader else {
+            if isNew, self.configuration.servesExtender, claim.namesWork {
+                self.followedHolds[claim.token] = self.joinDeadline(Launch(claim, view.now))
+            }
+            if self.followedHolds[claim.token] != nil { outbox.requestCycle() }
+            return
+        }
         if let version = self.tombstones.lastVersion(ofClaim: claim.token) {
             guard claim.version > version else { return }
             // A write that Berth had abandoned has re-created the claim. The claim is no longer needed, so close it.
@@ -238,7 +262,7 @@ struct NodeLaunches: Sendable {
     }
 
     mutating func claimRemoved(_ token: String, _ now: Instant) {
-        self.observed[token] = nil
+        (self.observed[token], self.followedHolds[token]) = (nil, nil)
         guard var launch = self.table[token] else { return }
         self.lists.request(launch.claim.pool, atMillis: now + self.configuration.doubtMillis)
         // Another client deleted the claim. Write the claim again if the launch has machines or may still get some,
