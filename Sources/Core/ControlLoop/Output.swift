@@ -2,7 +2,7 @@
 package struct Output: Sendable {
     /// To be performed and answered with `Event.finished`.
     package var actions: [Action] = []
-    /// Evictions to try as dry runs, and to answer with `Event.finished`. Empty unless the loop `triesEvictions`.
+    /// Dry runs of evictions, and reads that precede one. Answered with `Event.finished`. Empty unless the loop `triesEvictions`.
     package var evictionTrials: [Action] = []
     /// To be performed and answered with `Event.poolFinished`.
     package var poolActions: [PoolAction] = []

@@ -123,7 +123,9 @@ struct ScriptedCluster: LoopWorld {
             self.groups.append(gang)
             self.events += self.groups.suffix(1).map(Event.groupChanged)
         case "pod": try self.readPod(&line)
-        case "end": self.remove(try self.knownPod(&line).state.key)
+        case "end":
+            let key: PodKey = try self.knownPod(&line).state.key
+            if line.flag("unseen") { self.pods[key] = nil } else { self.remove(key) }
         case "crash", "succeed":
             self.settle()
             let key = PodKey(namespace: "ml", name: try line.name())
@@ -342,6 +344,11 @@ struct ScriptedCluster: LoopWorld {
     }
 
     mutating func perform(dryRun action: Action) {
+        if case .read(let target) = action.kind {
+            let pod: ObservedPod? = self.pods[target.key]
+            if pod == nil { self.note("read \(target.key.name): gone") }
+            return self.events.append(.finished(action.id, pod.map(ActionResult.found) ?? .notFound))
+        }
         let isRefused = self.guarded.contains(action.target.key)
         self.note("try to evict \(action.target.key.name)" + (isRefused ? ": refused" : ""))
         self.events.append(.finished(action.id, isRefused ? .rejected("a policy forbids it") : .succeeded))

@@ -43,7 +43,7 @@ extension Controller {
     }
 
     private func finished(_ action: Action, _ result: ActionResult, after time: Duration) {
-        let title = action.isDryRun ? "evict-dry-run" : action.kind.title
+        let title = if case .evict = action.kind, action.isDryRun { "evict-dry-run" } else { action.kind.title }
         self.metrics.add(.actions, [title, result.title])
         self.metrics.observe(.actionTime, [title], time.inSeconds)
         if case .rejected(let why) = result {

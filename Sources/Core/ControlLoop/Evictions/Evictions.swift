@@ -6,6 +6,7 @@ import SchedulingModel
 /// 2. Replicas that are moved wait for their turn.
 /// 3. Several pods are tried as dry runs, and so is one whose Job is suspended, because that passes its budgets. One refusal ends the eviction of all. So does the refusal for a
 ///    member of their gang that is being evicted for another reason, because that member would be left behind.
+///    Before a replica is moved, one that stays is read from the API server, because the watch may lag.
 /// 4. A job that is moved gets a checkpoint notice, and a service that a take-back would stop gets an hour's warning.
 ///    The dry runs are repeated after it.
 /// 5. The protections are checked once more, and all calls are made at once.
@@ -43,6 +44,8 @@ struct Evictions: Sendable {
         var pods: Eviction
         /// The dry runs that have not passed, also those of other leaving members of the pods' gangs.
         var dryRuns: [PodKey: RetryState] = [:]
+        /// The pods of `dryRuns` that are read instead. See `ClusterView.stayingReplicas`.
+        var stayingReplicas: Set<PodKey> = []
         var needsNotice: Bool
         /// The end of the notice.
         var waitEnd: Instant?
@@ -130,11 +133,14 @@ struct Evictions: Sendable {
                     || pod.stopCost.kind != .serves && pod.node.map(view.scaleDowns.isReplaced) == true
             }
         let tried = view.extend(eviction, byGangMembersIn: leaving)
-        let dryRuns = Self.needsDryRuns(tried, view) || needsNotice ? Self.dryRuns(of: tried, view) : [:]
+        var prepared: Prepared = Prepared(pods: eviction, needsNotice: needsNotice)
+        if Self.needsDryRuns(tried, view) || needsNotice { prepared.dryRuns = Self.dryRuns(of: tried, view) }
+        Self.addReads(to: &prepared, view)
         guard
-            needsNotice || !dryRuns.isEmpty || !view.lastReplicas(takenBackBy: eviction, besides: leaving).isEmpty
+            needsNotice || !prepared.dryRuns.isEmpty
+                || !view.lastReplicas(takenBackBy: eviction, besides: leaving).isEmpty
         else { return self.call(eviction, view) }
-        self.prepared[self.number(eviction)] = Prepared(pods: eviction, dryRuns: dryRuns, needsNotice: needsNotice)
+        self.prepared[self.number(eviction)] = prepared
         return Self.steps(eviction, view, Step.assume)
     }
 
@@ -177,6 +183,7 @@ struct Evictions: Sendable {
         if eviction.waitEnd.take() != nil {
             let tried = view.extend(eviction.pods, byGangMembersIn: view.decisions.evictions)
             if Self.needsDryRuns(tried, view) { eviction.dryRuns = Self.dryRuns(of: tried, view) }
+            Self.addReads(to: &eviction, view)
         }
         self.prepared[number] = eviction.dryRuns.isEmpty ? nil : eviction
         return eviction.dryRuns.isEmpty ? self.call(eviction.pods, view) : []
@@ -188,7 +195,9 @@ struct Evictions: Sendable {
                 guard let pod = pods[key],
                     let reason = eviction.pods[key] ?? eviction.pods.min(by: { $0.key < $1.key })?.value
                 else { continue }
-                self.prepared[number]?.dryRuns[key]?.begin(outbox.ask(dryRunOf: .evict(pod.target, reason), now))
+                let kind: Action.Kind =
+                    eviction.stayingReplicas.contains(key) ? .read(pod.target) : .evict(pod.target, reason)
+                self.prepared[number]?.dryRuns[key]?.begin(outbox.ask(dryRunOf: kind, now))
             }
         }
     }
@@ -200,13 +209,19 @@ struct Evictions: Sendable {
         guard let number = self.prepared.first(where: { $1.dryRuns[key]?.busy == action.id })?.key,
             let call = self.prepared[number]?.dryRuns[key]
         else { return [] }
+        let isRead: Bool = if case .read = action.kind { true } else { false }
+        let refused: [PodKey] = isRead ? self.prepared[number]?.pods.keys.sorted() ?? [] : [key]
+        func refuse(_ message: String) -> [Step] {
+            self.drop(number) + refused.map { .leaveAlone($0, message: message) }
+        }
         switch result {
+        case .found(let pod) where pod.uid == action.target.uid && pod.state.isServing:
+            self.prepared[number]?.dryRuns[key] = nil
+        case .found where isRead, .notFound where isRead: return refuse("its service has lost \(key)")
         case .succeeded, .notFound, .found: self.prepared[number]?.dryRuns[key] = nil
-        case .rejected(let message): return self.drop(number) + [.leaveAlone(key, message: message)]
+        case .rejected(let message): return refuse(message)
         case .conflict, .unavailable, .unknown:
-            guard call.failures < retryLimit else {
-                return self.drop(number) + [.leaveAlone(key, message: "the dry runs of its eviction failed")]
-            }
+            guard call.failures < retryLimit else { return refuse("the dry runs of its eviction failed") }
             self.prepared[number]?.dryRuns[key]?.fail(retryAtMillis: now + outbox.waitMillis(after: call.failures))
         }
         return []
@@ -351,6 +366,12 @@ struct Evictions: Sendable {
     private static func dryRuns(of eviction: Eviction, _ view: ClusterView) -> [PodKey: RetryState] {
         guard view.configuration.triesEvictions else { return [:] }
         return eviction.filter { view.pods[$0.key]?.standInOwner == nil }.mapValues { _ in RetryState() }
+    }
+
+    private static func addReads(to eviction: inout Prepared, _ view: ClusterView) {
+        guard view.configuration.triesEvictions else { return }
+        eviction.stayingReplicas = view.stayingReplicas(after: eviction.pods)
+        for key in eviction.stayingReplicas { eviction.dryRuns[key] = RetryState() }
     }
 
     private static func steps(
