@@ -85,6 +85,7 @@ extension ChaosWorld {
             self.workloads[index].createdSeconds = max(1, self.now / 1000)
             self.nameNextPod(ordinal, of: index)
             var pod = self.workloads[index].pod(ordinal)
+            if self.has(.ordinaryPods) { pod.schedulingPhase = .pending }
             guard self.quotaAdmits(pod, of: index) else { return }
             pod.controllerName = workload.name + (workload.owner.revision > 0 ? ".\(workload.owner.revision)" : "")
             if workload.isService {

@@ -42,8 +42,7 @@ extension ChaosWorld {
     /// Whether the extender is asked about the pod. Other schedulers do not ask it.
     func asksExtender(_ pod: ObservedPod) -> Bool {
         guard self.hasExtender else { return false }
-        if case .foreignScheduler = pod.state.schedulingPhase { return false }
-        return true
+        return !pod.isForeign
     }
 
     /// Passes the replica's new plan to its extender. kube-scheduler does not see plans, so the extender updates each

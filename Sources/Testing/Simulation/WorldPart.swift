@@ -3,11 +3,14 @@ import SchedulingModel
 /// Something that only some worlds have. Each part has a random stream of its own, so it changes no other world.
 package enum WorldPart: String, CaseIterable, Sendable {
     case slowWatches, followers, drift, poolBudgets, quota, monthlyLimit, longFaults
+    /// kube-scheduler is among `schedulerNames`, so Berth plans and buys for its pods, but does not place them.
+    case ordinaryPods
 
     /// The part is in one of this many worlds.
     private var odds: Int {
         switch self {
         case .followers: 1
+        case .ordinaryPods: 2
         case .drift: 3
         case .slowWatches, .poolBudgets: 4
         case .quota, .monthlyLimit: 5
@@ -53,7 +56,7 @@ extension ChaosWorld {
             self.note("the world has \(part)")
             switch part {
             case .slowWatches, .drift: self.after(5000...60_000, .part(part), for: part)
-            case .followers: break
+            case .followers, .ordinaryPods: break
             case .poolBudgets: self.setPoolBudgets()
             case .quota: self.setQuota()
             case .monthlyLimit: self.setMonthlyLimit()
@@ -71,7 +74,7 @@ extension ChaosWorld {
         case .drift: self.driftNode()
         case .monthlyLimit: self.countSpending()
         case .longFaults: self.beginOutage()
-        case .followers, .poolBudgets, .quota: break
+        case .followers, .poolBudgets, .quota, .ordinaryPods: break
         }
     }
 
