@@ -88,4 +88,9 @@ struct LaunchTable: Sendable {
 extension LaunchClaim {
     /// Whether the claim says for which work its machines are kept.
     var namesWork: Bool { self.group != nil || !self.work.isEmpty }
+
+    /// Whether machines of this launch are meant for the workload.
+    func plans(_ workload: StandIn.Workload) -> Bool {
+        self.work.contains { $0.podCounts.keys.contains { $0.workload == workload } }
+    }
 }

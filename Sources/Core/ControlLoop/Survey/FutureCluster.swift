@@ -48,9 +48,9 @@ struct FutureCluster {
         for launch in view.launches.all {
             // A node that registers before the provider's answer must not count as missing too. The purchase may have
             // counted on an older one.
-            let present: [NodeName] = early[launch.claim.token, default: []].filter {
-                nodes[$0]?.creationSeconds ?? 0 > launch.claim.sinceMillis / 1000 && nodes[$0]?.isClosed == false
-                    && view.workPods(on: $0).isEmpty
+            let present: [NodeName] = early[launch.claim.token, default: []].filter { name in
+                nodes[name]?.creationSeconds ?? 0 > launch.claim.sinceMillis / 1000 && nodes[name]?.isClosed == false
+                    && view.workPods(on: name).allSatisfy { launch.claim.plans(view.workload(of: $0.state)) }
             }
             for name in present { self.tokens[name] = launch.claim.token }
             for name in view.missingNodes(of: launch).sorted().dropLast(present.count) {
