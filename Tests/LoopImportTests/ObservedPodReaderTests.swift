@@ -19,4 +19,15 @@ struct ObservedPodReaderTests {
                 .restartsWithGang
                 == moves)
     }
+
+    @Test("a pod that is read again says whether its replica is still ready", arguments: ["True", "False"])
+    func readiness(status: String) throws {
+        let text =
+            "{apiVersion: v1, kind: Pod, metadata: {name: a}, status: {conditions: [{type: Ready, status: '\(status)'}]}}"
+        let object = try #require(ManifestReader.read(text, file: "pod.yaml").objects.first)
+        var known = PodState.gpu("a", count: 1)
+        known.replica = Replica(service: ServiceKey(namespace: "ml", name: "web"), isReady: true)
+        let pod = ObservedPodReader(configuration: BerthConfiguration()).refreshed(known, by: object)
+        #expect(pod.state.replica?.isReady == (status == "True"))
+    }
 }

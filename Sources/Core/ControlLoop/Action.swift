@@ -32,7 +32,7 @@ public struct Action: Hashable, Sendable {
 
     public let id: ActionID
     public let kind: Kind
-    /// True for the actions of `Output.evictionTrials`.
+    /// True for the actions of `Output.evictionTrials`, which change nothing.
     package internal(set) var isDryRun = false
     /// Whether an eviction is carried out by suspending the pod's Job, which the caller then resumes.
     package internal(set) var suspendsJob = false

@@ -103,6 +103,8 @@ package struct ObservedPodReader {
         let nominated = object.value["status"]?["nominatedNodeName"]?.string
         state.nominatedNode = nominated.flatMap { $0.isEmpty ? nil : NodeName($0) }
         state.isTerminating = object.value["metadata"]?["deletionTimestamp"] != nil
+        let ready: JSONValue? = object.value["status"]?["conditions"]?.elements.first { $0["type"]?.string == "Ready" }
+        state.replica?.isReady = ready?["status"]?.string == "True"
         return self.observed(object, state)
     }
 

@@ -6,10 +6,10 @@ import SchedulingModel
 /// 2. Replicas that are moved wait for their turn.
 /// 3. Several pods are tried as dry runs, and so is one whose Job is suspended, because that passes its budgets. One refusal ends the eviction of all. So does the refusal for a
 ///    member of their gang that is being evicted for another reason, because that member would be left behind.
-///    Before a replica is moved, one that stays is read from the API server, because the watch may lag.
 /// 4. A job that is moved gets a checkpoint notice, and a service that a take-back would stop gets an hour's warning.
 ///    The dry runs are repeated after it.
-/// 5. The protections are checked once more, and all calls are made at once.
+/// 5. If a service must stay up, a replica that stays is read from the API server, because the watch may lag. The protections
+///    are checked once more, and all calls are made at once.
 /// 6. If a call fails after other members have gone, it is repeated, so that no half of a gang is left.
 ///
 /// Pods of a node that the cloud takes skip these steps. A blind leader makes no call, and a paused one
@@ -44,8 +44,10 @@ struct Evictions: Sendable {
         var pods: Eviction
         /// The dry runs that have not passed, also those of other leaving members of the pods' gangs.
         var dryRuns: [PodKey: RetryState] = [:]
-        /// The pods of `dryRuns` that are read instead. See `ClusterView.stayingReplicas`.
-        var stayingReplicas: Set<PodKey> = []
+        /// The pods in `dryRuns` that are read, not tried. See `ClusterView.stayingReplicaPods`.
+        var reads: Set<PodKey> = []
+        /// The pods that a read has found serving.
+        var confirmed: Set<PodKey> = []
         var needsNotice: Bool
         /// The end of the notice.
         var waitEnd: Instant?
@@ -133,14 +135,12 @@ struct Evictions: Sendable {
                     || pod.stopCost.kind != .serves && pod.node.map(view.scaleDowns.isReplaced) == true
             }
         let tried = view.extend(eviction, byGangMembersIn: leaving)
-        var prepared: Prepared = Prepared(pods: eviction, needsNotice: needsNotice)
-        if Self.needsDryRuns(tried, view) || needsNotice { prepared.dryRuns = Self.dryRuns(of: tried, view) }
-        Self.addReads(to: &prepared, view)
+        let dryRuns = Self.needsDryRuns(tried, view) || needsNotice ? Self.dryRuns(of: tried, view) : [:]
         guard
-            needsNotice || !prepared.dryRuns.isEmpty
-                || !view.lastReplicas(takenBackBy: eviction, besides: leaving).isEmpty
+            needsNotice || !dryRuns.isEmpty || !view.lastReplicas(takenBackBy: eviction, besides: leaving).isEmpty
+                || !view.stayingReplicaPods(after: eviction).isEmpty
         else { return self.call(eviction, view) }
-        self.prepared[self.number(eviction)] = prepared
+        self.prepared[self.number(eviction)] = Prepared(pods: eviction, dryRuns: dryRuns, needsNotice: needsNotice)
         return Self.steps(eviction, view, Step.assume)
     }
 
@@ -168,9 +168,13 @@ struct Evictions: Sendable {
     mutating func advance(_ number: Int, isWanted: Bool, _ view: ClusterView) -> [Step] {
         guard var eviction = self.prepared[number] else { return [] }
         guard isWanted, !view.isBlind, Self.isStillAllowed(eviction.pods, view) else { return self.drop(number) }
+        // A later eviction counts this one. If each counted the other, both would take a service's last replica.
+        let later: Set<PodKey> = Set(
+            self.prepared.filter { $0 > number && ($1.waitEnd == nil || $1.hasWarnedService) }.flatMap(
+                \.value.pods.keys))
         let last =
             eviction.hasWarnedService
-            ? [] : view.lastReplicas(takenBackBy: eviction.pods, besides: view.decisions.evictions)
+            ? [] : view.lastReplicas(takenBackBy: eviction.pods, besides: view.decisions.evictions, staying: later)
         if eviction.needsNotice || !last.isEmpty {
             let end = view.now + (last.isEmpty ? Self.noticeMillis : Self.serviceWarningMillis)
             eviction.hasWarnedService = !last.isEmpty
@@ -183,7 +187,11 @@ struct Evictions: Sendable {
         if eviction.waitEnd.take() != nil {
             let tried = view.extend(eviction.pods, byGangMembersIn: view.decisions.evictions)
             if Self.needsDryRuns(tried, view) { eviction.dryRuns = Self.dryRuns(of: tried, view) }
-            Self.addReads(to: &eviction, view)
+        }
+        if eviction.dryRuns.isEmpty {
+            eviction.reads = view.stayingReplicaPods(after: eviction.pods, staying: later).subtracting(
+                eviction.confirmed)
+            for key in eviction.reads { eviction.dryRuns[key] = RetryState() }
         }
         self.prepared[number] = eviction.dryRuns.isEmpty ? nil : eviction
         return eviction.dryRuns.isEmpty ? self.call(eviction.pods, view) : []
@@ -196,35 +204,47 @@ struct Evictions: Sendable {
                     let reason = eviction.pods[key] ?? eviction.pods.min(by: { $0.key < $1.key })?.value
                 else { continue }
                 let kind: Action.Kind =
-                    eviction.stayingReplicas.contains(key) ? .read(pod.target) : .evict(pod.target, reason)
+                    eviction.reads.contains(key) ? .read(pod.target) : .evict(pod.target, reason)
                 self.prepared[number]?.dryRuns[key]?.begin(outbox.ask(dryRunOf: kind, now))
             }
         }
     }
 
+    /// - Parameter known: The action's pod, as the watch shows it.
     mutating func finishDryRun(
-        _ action: Action, _ result: ActionResult, retryLimit: Int, _ outbox: inout Outbox, _ now: Instant
+        _ action: Action, _ result: ActionResult, known: ObservedPod?, retryLimit: Int, _ outbox: inout Outbox,
+        _ now: Instant
     ) -> [Step] {
         let key = action.target.key
-        guard let number = self.prepared.first(where: { $1.dryRuns[key]?.busy == action.id })?.key,
-            let call = self.prepared[number]?.dryRuns[key]
+        guard let (number, eviction) = self.prepared.first(where: { $1.dryRuns[key]?.busy == action.id }),
+            let call = eviction.dryRuns[key]
         else { return [] }
-        let isRead: Bool = if case .read = action.kind { true } else { false }
-        let refused: [PodKey] = isRead ? self.prepared[number]?.pods.keys.sorted() ?? [] : [key]
-        func refuse(_ message: String) -> [Step] {
-            self.drop(number) + refused.map { .leaveAlone($0, message: message) }
-        }
+        let isRead: Bool = eviction.reads.contains(key)
+        let refused: [PodKey] = isRead ? eviction.pods.keys.sorted() : [key]
         switch result {
-        case .found(let pod) where pod.uid == action.target.uid && pod.state.isServing:
-            self.prepared[number]?.dryRuns[key] = nil
-        case .found where isRead, .notFound where isRead: return refuse("its service has lost \(key)")
-        case .succeeded, .notFound, .found: self.prepared[number]?.dryRuns[key] = nil
-        case .rejected(let message): return refuse(message)
+        case .found(let pod) where pod.uid == action.target.uid && pod.isServing: self.confirm(key, for: number)
+        case .succeeded: self.confirm(key, for: number)
+        case .found, .notFound:
+            // The usual checks decide once the watch shows the loss.
+            guard isRead, known?.isServing == true else {
+                self.prepared[number]?.dryRuns[key] = nil
+                break
+            }
+            self.prepared[number]?.dryRuns[key]?.fail(retryAtMillis: now + outbox.waitMillis(after: call.failures))
+        case .rejected(let message): return self.drop(number) + refused.map { .leaveAlone($0, message: message) }
         case .conflict, .unavailable, .unknown:
-            guard call.failures < retryLimit else { return refuse("the dry runs of its eviction failed") }
+            guard call.failures < retryLimit else {
+                let message: String = isRead ? "\(key) could not be read" : "the dry runs of its eviction failed"
+                return self.drop(number) + refused.map { .leaveAlone($0, message: message) }
+            }
             self.prepared[number]?.dryRuns[key]?.fail(retryAtMillis: now + outbox.waitMillis(after: call.failures))
         }
         return []
+    }
+
+    private mutating func confirm(_ key: PodKey, for number: Int) {
+        self.prepared[number]?.dryRuns[key] = nil
+        if self.prepared[number]?.reads.contains(key) == true { self.prepared[number]?.confirmed.insert(key) }
     }
 
     /// Drops the evictions whose notice would end too late for a node that the cloud reclaims.
@@ -368,12 +388,6 @@ struct Evictions: Sendable {
         return eviction.filter { view.pods[$0.key]?.standInOwner == nil }.mapValues { _ in RetryState() }
     }
 
-    private static func addReads(to eviction: inout Prepared, _ view: ClusterView) {
-        guard view.configuration.triesEvictions else { return }
-        eviction.stayingReplicas = view.stayingReplicas(after: eviction.pods)
-        for key in eviction.stayingReplicas { eviction.dryRuns[key] = RetryState() }
-    }
-
     private static func steps(
         _ eviction: Eviction, _ view: ClusterView, _ step: (ObservedPod, EvictionReason) -> Step
     ) -> [Step] {
@@ -449,4 +463,8 @@ extension ClusterView {
             return left > 0 && left < group.minMember && left + leaving.count >= group.minMember
         }
     }
+}
+
+extension ObservedPod {
+    fileprivate var isServing: Bool { !self.state.isTerminating && self.replica?.isReady == true }
 }

@@ -10,6 +10,8 @@ struct ImpliedBudget {
     var readyCount: Int = 0
     /// The replicas without a probe that are Ready, but too young to count in `readyCount`.
     var loadingCount: Int = 0
+    /// The pods of one replica that counts in `readyCount`.
+    var readyPods: [PodKey] = []
 
     func isLastOfSeveral(_ replica: Replica) -> Bool { self.replicaCount > 1 && replica.isReady && self.readyCount < 2 }
 
@@ -71,9 +73,12 @@ extension ClusterView {
         let wantedCount: Int = hasPlainOwner ? self.cluster.owners.wantedPods(byOwnersOf: pods) : 0
         let ready = all.filter { $0.replica.isReady && $0.pods.allSatisfy(serves) && isWhole($0.pods) }
         let loadingCount = ready.count { self.loadEnd(of: $0) > self.now }
+        let first: ReplicaPods? = ready.filter { self.loadEnd(of: $0) <= self.now }.min {
+            $0.pods[0].key < $1.pods[0].key
+        }
         return ImpliedBudget(
             replicaCount: max(all.count, wantedCount, self.turns.replicaCount(of: service)), presentCount: all.count,
-            readyCount: ready.count - loadingCount, loadingCount: loadingCount)
+            readyCount: ready.count - loadingCount, loadingCount: loadingCount, readyPods: first?.pods.map(\.key) ?? [])
     }
 
     /// From when the replica's Ready condition can be trusted.
@@ -116,22 +121,44 @@ extension ClusterView {
 
     /// The ready replicas without consent whose services have no ready replica left after this take-back.
     ///
-    /// - Parameter leaving: All evictions in progress, with this one.
-    func lastReplicas(takenBackBy eviction: Eviction, besides leaving: Eviction) -> Set<PodKey> {
+    /// - Parameters:
+    ///   - leaving: All evictions in progress, with this one.
+    ///   - staying: Pods whose eviction is not counted.
+    func lastReplicas(
+        takenBackBy eviction: Eviction, besides leaving: Eviction, staying: Set<PodKey> = []
+    ) -> Set<PodKey> {
         let taken = eviction.compactMap { key, reason -> PodState? in
-            // A higher priority could preempt the replica at once.
-            guard case .aboveGuarantee(let holder) = reason, let pod = self.pods[key]?.state,
-                pod.replica?.isReady == true,
-                !pod.stopCost.hasConsent, self.pods[holder]?.state.priority ?? .min <= pod.priority
-            else { return nil }
-            return pod
+            guard case .aboveGuarantee = reason, let pod = self.pods[key]?.state else { return nil }
+            return self.mustKeepService(of: pod, reason) ? pod : nil
         }
         var last: Set<PodKey> = []
         for case (let service?, let pods) in Dictionary(grouping: taken, by: \.replica?.service)
-        where self.impliedBudget(of: service, going: Set(leaving.keys)).readyCount == 0 {
+        where self.impliedBudget(of: service, staying: staying, going: Set(leaving.keys).subtracting(staying))
+            .readyCount == 0
+        {
             last.formUnion(pods.map(\.key))
         }
         return last
+    }
+
+    /// For each service that the eviction must leave up, the pods of one replica on which it counts.
+    func stayingReplicaPods(after eviction: Eviction, staying: Set<PodKey> = []) -> Set<PodKey> {
+        guard self.configuration.triesEvictions else { return [] }
+        let services: Set<ServiceKey> = Set(
+            eviction.compactMap { key, reason in
+                guard let pod = self.pods[key]?.state, self.mustKeepService(of: pod, reason) else { return nil }
+                return pod.replica?.service
+            })
+        return Set(
+            services.flatMap { self.impliedBudget(of: $0, staying: staying, going: Set(eviction.keys)).readyPods })
+    }
+
+    /// Whether the pod is a ready replica that is moved, or taken back without its consent.
+    private func mustKeepService(of pod: PodState, _ reason: EvictionReason) -> Bool {
+        guard pod.replica?.isReady == true else { return false }
+        guard case .aboveGuarantee(let holder) = reason else { return reason.needsNotice }
+        // A higher priority could preempt the replica at once.
+        return !pod.stopCost.hasConsent && self.pods[holder]?.state.priority ?? .min <= pod.priority
     }
 
     /// Whether a replica on the node waits for its turn, or has had it and is not gone yet.
