@@ -49,7 +49,6 @@ extension ControlLoop {
         facts.gatheringGroups = gathering
         facts.pods = self.pinned.podsToCompare(now).union(self.decisions.refusals.keys).union(self.preemptions.pods)
         facts.nominations = self.holds.nominations.nodes
-        facts.hiddenNominees = self.holds.nominations.hiddenPods
         if !self.moves.forGangs.isIdle { facts.pods.formUnion(self.moves.forGangs.awaiting) }
         for group in gathering { facts.pods.formUnion(self.cluster.members(of: group).map(\.state.key)) }
         facts.closedNodes = view.closedNodes()
@@ -70,6 +69,7 @@ extension ControlLoop {
             loop.launches = launches
             self.addLaunchHolds(to: &facts, ClusterView(of: loop, at: view.now))
         }
+        facts.hiddenNominees = self.holds.nominations.hiddenPods
         facts.pods.formUnion(facts.restartedGangs.keys.flatMap(view.stayingMembers).map(\.state.key))
         facts.drains = DrainRule(view)
         if facts.drains.isActive { facts.standIns = facts.standIns.mapValues(facts.drains.admitting) }
@@ -90,6 +90,8 @@ extension ControlLoop {
             if delayed.contains(pod.key), pod.node == nil { pod.schedulingPhase = .awaitingMembers }
             return pod
         }
+        self.holds.nominations.hideEarlier(
+            of: view.launches.table.holdingTokens.compactMap { view.launches[$0]?.claim }, view)
         self.launches.endHolds(of: held.endedTokens)
         facts.boughtNodes = held.nodes
         facts.pods.formUnion(held.nodes.keys)

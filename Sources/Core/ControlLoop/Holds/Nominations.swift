@@ -7,7 +7,7 @@ import SchedulingModel
 /// and a restarted process find them.
 struct Nominations: Sendable {
     private(set) var nodes: [PodKey: NodeName] = [:]
-    /// See `ClusterView.placesOnBoughtNodes`. These are only written. A plan would take them for reservations.
+    /// See `ClusterView.placesOnBoughtNodes`. Berth writes these to the pods, but hides them from the planner.
     private(set) var onBoughtNodes: [PodKey: NodeName] = [:]
     /// The waiting pods that are or were in `onBoughtNodes`. The watch may still show that nomination.
     private(set) var hiddenPods: Set<PodKey> = []
@@ -31,6 +31,22 @@ struct Nominations: Sendable {
         self.onBoughtNodes[pod] = nil
         if self.hiddenPods.contains(pod) { self.hiddenPods.remove(pod) }
         (self.nodes[pod], self.writes[pod], self.shown[pod], self.paidOff[pod]) = (nil, nil, nil, nil)
+    }
+
+    /// Hides the nominations that an earlier leader has written for the bought nodes of these launches. Such a node may
+    /// have failed since.
+    mutating func hideEarlier(of claims: [LaunchClaim], _ view: ClusterView) {
+        guard !view.cluster.nominees.isEmpty else { return }
+        for claim in claims {
+            let gangs: Set<PodGroupKey> = Set(claim.work.flatMap(\.podCounts.keys).compactMap(\.workload.gang))
+            for pod in gangs.flatMap(view.stayingMembers) where pod.mechanism == .gate {
+                guard let name = view.cluster.nominees[pod.state.key], self.nodes[pod.state.key] != name,
+                    !self.hiddenPods.contains(pod.state.key),
+                    view.nodes[name].map({ node in claim.machines.contains { $0.id == node.machine } }) ?? true
+                else { continue }
+                self.hiddenPods.insert(pod.state.key)
+            }
+        }
     }
 
     /// Replaces `onBoughtNodes`. The next call of `replace` writes them.
