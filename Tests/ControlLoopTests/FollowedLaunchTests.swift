@@ -5,7 +5,7 @@ import Testing
 
 @Suite("A follower and the leader's launches")
 struct FollowedLaunchTests {
-    @Test("it gives a gang's first bought node to no other pod, until the launch is late")
+    @Test("it gives a gang's first bought node to no other pod, until the launch is closed")
     func keepsNode() {
         var configuration = CapacityWorld.configuration()
         configuration.servesExtender = true

@@ -17,7 +17,7 @@ extension ClusterView {
         // The next list of these pools may show a node to be a successor.
         let settled: Set<String> = pools.subtracting(self.launches.all.filter(\.awaitsSuccessors).map(\.claim.pool))
         return self.nodes.values.filter { node in
-            guard let machine = node.machine, !bought.contains(node.name), !node.refusesDisruption,
+            guard let machine = node.machine, !bought.contains(node.name), !node.refusesDisruption, !node.isClosed,
                 unrelated.contains(machine) || node.labels[NodePool.label].map(settled.contains) == true
             else { return false }
             return !orphans.contains(machine) && !self.launches.tombstones.isGone(machine)

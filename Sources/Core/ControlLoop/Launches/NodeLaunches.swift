@@ -51,7 +51,7 @@ struct NodeLaunches: Sendable {
 
     mutating func stepDown() {
         self.isLeader = false
-        for token in self.table.holdingTokens where self.configuration.servesExtender {
+        for token in self.table.holdingTokens where self.configuration.servesExtender && self.observed[token] != nil {
             self.followedHolds[token] = self.table[token].map(self.joinDeadline)
         }
         self.table = LaunchTable()
