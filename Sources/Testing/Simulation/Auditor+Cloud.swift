@@ -108,7 +108,7 @@ extension Auditor {
         return self.forgottenMachines.contains(lost.id) || self.isUntraceable(lost, cloud)
     }
 
-    /// Berth must report an empty machine that it cannot trace, because nobody else would remove it.
+    /// Berth must report an empty machine that it cannot trace, so that the operator can remove it.
     private func untraceableFinding(of world: ChaosWorld) -> String? {
         let reported: [NodeName] =
             world.leaseHolder.flatMap { world.replicas[$0].loop.published?.unownedEmptyNodes } ?? []

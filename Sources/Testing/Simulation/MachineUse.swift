@@ -20,7 +20,9 @@ struct MachineUse {
     private var lastFaultMillis: Int64 = .min
     /// Like `lastFaultMillis`, but with the harmless faults, which may delay Berth.
     private var lastDelayMillis: Int64 = .min
-    private var nominatedNodes: Set<NodeName> = []
+    private var nominations: [PodKey: NodeName] = [:]
+    /// When a gang's member last left each node for another nomination.
+    private var swapMillis: [NodeName: Int64] = [:]
     private var registrationMillis: [NodeName: Int64] = [:]
     /// The pods that were bound before Berth could nominate a pod to their node, or in spite of a nomination.
     private var racingPods: Set<PodKey> = []
@@ -67,24 +69,31 @@ struct MachineUse {
                 self.recoveryMillis[node.name] = now
             }
         }
-        if case .podGone = change { self.lastPodEndMillis = now }
+        if case .podGone(let key, _) = change { (self.lastPodEndMillis, self.nominations[key]) = (now, nil) }
         guard case .pod(let pod) = change, !pod.state.isDaemonOrStaticPod else { return }
         if pod.state.isTerminating { self.lastPodEndMillis = now }
         guard let node = pod.state.node else {
-            if let node = pod.state.nominatedNode, pod.state.group != nil { self.nominatedNodes.insert(node) }
+            guard pod.state.group != nil else { return }
+            let before: NodeName? = exchange(&self.nominations[pod.state.key], with: pod.state.nominatedNode)
+            if let before, let after = pod.state.nominatedNode, after != before { self.swapMillis[before] = now }
             return
         }
+        self.nominations[pod.state.key] = nil
         self.usedNodes.insert(node)
         guard self.startedPods.insert(pod.state.key).inserted else { return }
         let isNewNode: Bool = now - Self.nominationMillis <= self.registrationMillis[node] ?? now
-        if isNewNode || self.nominatedNodes.contains(node) || now - Self.faultMillis <= self.lastDelayMillis {
+        if isNewNode || self.nominations.values.contains(node) || now - Self.lagMillis <= self.swapMillis[node] ?? .min
+            || now - Self.faultMillis <= self.lastDelayMillis
+        {
             self.racingPods.insert(pod.state.key)
         }
     }
 
     mutating func note(fault: String, atMillis now: Int64) {
         if !Self.harmlessFaults.contains(where: fault.starts(with:)) { self.lastFaultMillis = now }
-        if !fault.starts(with: "status written") { self.lastDelayMillis = now }
+        if !["status written", "node that gets its"].contains(where: fault.starts(with:)) {
+            self.lastDelayMillis = now
+        }
         if fault == "pool call rejected" { self.lastPoolDenialMillis = now }
     }
 
@@ -138,7 +147,7 @@ struct MachineUse {
     }
 
     /// Whether pods have got other machines in place of the order's: those of a lower priority, or those that an
-    /// abandoned launch brought at about that time. A pod explains one unused machine, and a member all of its gang's.
+    /// abandoned launch brought at about that time. Each pod explains one unused machine. A gang's member explains all that were bought for the gang.
     ///
     /// - Parameter token: That of the machine that ends.
     private func hasOtherMachines(_ order: Order, token: String, _ world: ChaosWorld) -> Bool {
