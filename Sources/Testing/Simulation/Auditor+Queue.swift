@@ -221,7 +221,8 @@ extension Auditor {
         guard let guarantee = pod.labels[label].flatMap({ policy.guarantees[$0] }) else { return false }
         // A service fills the guarantee before jobs do. Most simulated jobs never end, so their run time does not tell.
         func isJob(_ pod: PodState) -> Bool {
-            !pod.runTime.isService || [.resumes, .repeats].contains(pod.stopCost.kind) && !pod.refusesDisruption
+            !pod.runTime.isService || pod.stopCost.hasConsent
+                || [.resumes, .repeats].contains(pod.stopCost.kind) && !pod.refusesDisruption
         }
         let held: [PodState] = placements.snapshot.pods.filter {
             $0.node != nil && !$0.isTerminating && $0.labels[label] == pod.labels[label]
