@@ -137,12 +137,15 @@ extension Auditor {
         }
     }
 
-    /// Whether the entry cannot fit beside the pods that kube-scheduler has nominated, and the gangs that have lost all
-    /// members. Those go first, and a reservation cannot wait for their end.
+    /// Whether the entry cannot fit beside kube-scheduler's nominees, gangs that have lost all members, and work for which
+    /// nodes were bought. Those go first, and a reservation cannot wait for their end.
     static func needsKeptCapacity(_ entry: QueueEntry, in snapshot: ClusterSnapshot) -> Bool {
         let keeping: [PodState] = snapshot.pods.filter { other in
             guard other.node == nil, other.priority >= entry.priority else { return false }
             if case .foreignScheduler = other.schedulingPhase { return true }
+            if other.standIn?.cause == .newNodes {
+                return entry.group == nil || other.standIn?.workload.gang != entry.group
+            }
             guard other.standIn?.cause == .lostMember, let gang = other.standIn?.workload.gang else { return false }
             return !snapshot.pods.contains { $0.group == gang && $0.node != nil && !$0.isTerminating }
         }.compactMap { other in
