@@ -21,6 +21,8 @@ struct ScriptedCluster: LoopWorld {
     var records = RecordsInMemory()
     /// Pods whose evictions the API server refuses.
     private var guarded: Set<PodKey> = []
+    /// The nodes that stay after their machines.
+    private var lingering: Set<NodeName> = []
     private var delaysAnalysis = false
     private var isPaused = false
     /// The result of the analysis that is still running. As in the controller, no other one begins meanwhile.
@@ -86,6 +88,7 @@ struct ScriptedCluster: LoopWorld {
                 if !line.flag("complete") { (node.devicePools, node.allocatable[.nvidiaGPU]) = ([], 0) }
             }
             self.put(node)
+            if line.flag("lingers") { self.lingering.insert(node.name) }
             guard line.flag("bought") else { return }
             let machine = ListedMachine(id: MachineID(name), offering: SamplePool.spot, token: "old-\(name)")
             self.machines.append(machine)
@@ -140,6 +143,9 @@ struct ScriptedCluster: LoopWorld {
             var pod: ObservedPod = try self.knownPod(&line)
             (pod.state.isTerminating, pod.terminatesBySeconds) = (true, self.wallSeconds + Int64(pod.graceSeconds))
             self.put(pod)
+        case "update":
+            guard let node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
+            self.put(node)
         case "lead": self.events.append(.leadershipGained)
         case "quota": self.loop.use(quotaRoom: ["ml": [.nvidiaGPU: Int64(try line.count("room") ?? 0)]])
         case "explain":
@@ -312,6 +318,7 @@ struct ScriptedCluster: LoopWorld {
         let name = NodeName(machine.rawValue)
         self.machines.removeAll { $0.id == machine }
         for pod in self.pods.values where pod.state.node == name { self.remove(pod.state.key) }
+        guard !self.lingering.contains(name) else { return }
         if self.nodes.removeValue(forKey: name) != nil { self.events.append(.nodeRemoved(name)) }
     }
 

@@ -162,9 +162,13 @@ extension ControlLoop {
         guard self.isLeader else { return }
         for machine in self.cluster.machinesByNode[node.name] ?? [] { self.launches.nodeChanged(of: machine) }
         self.perform(self.interruptions.nodeChanged(node, self.view))
-        if node.replacementTaint != nil, self.scaleDowns[node.name] == nil, self.interrupted.notices[node.name] == nil {
-            self.perform([.resumeScaleDown(node)])
-        }
+        guard node.replacementTaint != nil, self.scaleDowns[node.name] == nil,
+            self.interrupted.notices[node.name] == nil
+        else { return }
+        // A node outlasts its deleted machine, and must keep its taints.
+        let isGivenUp: Bool =
+            node.taints.contains(.scaleDown) || node.machine.map(self.launches.tombstones.isGone) == true
+        if !isGivenUp { self.perform([.resumeScaleDown(node)]) }
     }
 
     mutating func noteNodeGone(_ name: NodeName, _ now: Instant) {
