@@ -315,10 +315,12 @@ struct NodeLaunches: Sendable {
         let isNew = launch.claim.phase == .launching && launch.tries == 0
         // Wait for the provider's machine list: only that list shows whether an earlier leader has already placed the
         // order.
-        if isNew, view.keepsLaunchesOpen(launch.claim.pool), !self.lists.has(launch.claim.pool), !self.trustsClaims {
+        if isNew, !self.lists.has(launch.claim.pool), !self.trustsClaims,
+            view.keepsLaunchesOpen(launch.claim.pool) || self.isOverLimit(launch.claim, view)
+        {
             return
         }
-        if isNew, launch.isWanted == false || self.isOverLimit(launch.claim, view) {
+        if isNew, launch.isWanted == false || !launch.hasListedMachines && self.isOverLimit(launch.claim, view) {
             launch.claim.phase = .closing
         }
         // An order that the provider has confirmed is followed to its end.
