@@ -144,7 +144,13 @@ struct ChaosWorld {
     /// Whether a bought machine has registered its node.
     var hasBooted: Bool = false
     /// The replica that holds the lease.
-    var leaseHolder: Int? { didSet { if self.leaseHolder != oldValue { self.leaderSinceMillis = self.now } } }
+    var leaseHolder: Int? {
+        didSet {
+            guard self.leaseHolder != oldValue else { return }
+            if oldValue == nil { self.auditor.machineUse.timesWithoutLeader.append(self.leaderSinceMillis...self.now) }
+            self.leaderSinceMillis = self.now
+        }
+    }
     /// When the lease holder last changed.
     var leaderSinceMillis: Int64 = 0
     /// When the lease of a crashed leader expires.

@@ -29,6 +29,7 @@ struct MachineUse {
     private var lastPoolDenialMillis: Int64 = .min
     /// When evictions got a server error, as that of a pod with two budgets does.
     var evictionErrorMillis: [Int64] = []
+    var timesWithoutLeader: [ClosedRange<Int64>] = []
     private var denialMillis: [PodKey: Int64] = [:]
     private var faultyNodes: Set<NodeName> = []
     private var recoveryMillis: [NodeName: Int64] = [:]
@@ -182,7 +183,11 @@ struct MachineUse {
         }
         let hasOutlivedNotice: Bool = order.pods.compactMap { world.store.pods[$0]?.state.node }
             .contains(where: world.auditor.noticedNodes.contains)
-        guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded, !hasLaterWork,
+        // Nobody could place the order's pods before its hold ended.
+        let holdEnd: Int64 = order.millis + world.replicas[0].loop.configuration.joinMillis
+        let hasLapsed: Bool = self.timesWithoutLeader.contains { $0.contains(holdEnd) }
+        guard !hasLapsed, !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded,
+            !hasLaterWork,
             !Self.hasFilledGap(order, world), !self.hasRecoveryOrDenial(order, world),
             !self.hasLostMachine(order, world), !self.hasOtherMachines(order, token: machine.token, world)
         else { return nil }
