@@ -177,6 +177,7 @@ struct Replacements: Sendable {
     ) throws(RefusedPlan) -> Move? {
         let (view, services) = (trials.view, Set(workload.pods.compactMap(\.replica?.service)))
         guard services.count == workload.pods.count, trials.plan.queue.isEmpty,
+            !trials.plan.pending.contains(where: \.reason.isForLackOfNodes),
             let pool = counted.firstIndex(where: { $0.name == workload.bought[0].node.pool }),
             min(counted[pool].headroom, counted[pool].countWithinLimits(workload.bought[0].offering)) <= 0,
             trials.anchorNodes(for: workload) == nil, services.allSatisfy({ view.impliedBudget(of: $0).readyCount > 1 })
