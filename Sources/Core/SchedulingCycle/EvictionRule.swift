@@ -57,6 +57,15 @@ struct EvictionRule {
             }
     }
 
+    /// Whether a take-back may evict the minimum of an elastic gang. A gang of a higher priority must borrow even without
+    /// its extra members, or it would get the same devices again.
+    func mayTakeBack(minimum: [PodState], besides extra: [PodState]) -> Bool {
+        guard var excess, self.isTakeBack, !extra.isEmpty,
+            minimum.contains(where: { $0.priority > self.lowestPriority })
+        else { return true }
+        return extra.allSatisfy { excess.spend([$0]) } && excess.spend(minimum)
+    }
+
     /// Whether a guarantee protects the pod from the workload, or may do so later.
     private func mayBeGuaranteed(_ pod: PodState) -> Bool {
         self.sparesGuarantees && self.rules.policy.mayGuarantee(pod, against: self.owner)

@@ -66,6 +66,10 @@ final class VictimUnits {
         return units.filter { unit in
             rule.outranks(unit.protectingPriority)
                 && rule.guaranteesAllow(evicting: self.pods(of: self.completed([unit])))
+                && (!isTakeBack || unit.kind != .gang
+                    || rule.mayTakeBack(
+                        minimum: self.pods(of: [unit]),
+                        besides: self.pods(of: Array(self.completed([unit]).dropFirst()))))
                 && !(unit.group >= 0 ? self.goneGroups.contains(unit.group) : self.gonePods.contains(unit.pods[0]))
         }
     }
