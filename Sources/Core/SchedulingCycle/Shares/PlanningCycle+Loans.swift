@@ -58,7 +58,8 @@ extension PlanningCycle {
             if self.start(unit, on: nodes) { return true }
             if !self.explainIfNothingFits(unit) { self.refuseLoan(to: unit, confinement.refusal, isFinal: false) }
             if self.preempting([unit], on: nodes).isEmpty { return true }
-            guard self.rules.cause(for: unit.ticket) == .longWait else { return false }
+            let cause: Reservation.Cause? = self.rules.cause(for: unit.ticket)
+            guard cause == .longWait || cause == .lostMember && self.rules.isOverdue(unit.ticket) else { return false }
             self.guarantees.confined[unit.subject] = Confinement(nodes: nodes, refusal: confinement.refusal)
             return self.reserveNodes(for: unit, becauseOf: .longWait)
         }
