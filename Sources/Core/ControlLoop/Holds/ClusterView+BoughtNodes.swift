@@ -14,7 +14,9 @@ extension ClusterView {
     /// - Parameters:
     ///   - last: The previous result.
     ///   - others: The plan's nominations, which go first.
-    func placesOnBoughtNodes(_ facts: DecidedFacts, after last: [PodKey: NodeName], besides others: [Assignment]) -> [PodKey: NodeName] {
+    func placesOnBoughtNodes(
+        _ facts: DecidedFacts, after last: [PodKey: NodeName], besides others: [Assignment]
+    ) -> [PodKey: NodeName] {
         let gangs: Set<PodGroupKey> = Set(
             facts.standIns.values.compactMap { $0.standIn?.cause == .newNodes ? $0.standIn?.workload.gang : nil })
         guard !gangs.isEmpty else { return [:] }
