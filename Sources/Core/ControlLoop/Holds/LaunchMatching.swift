@@ -76,7 +76,11 @@ struct LaunchMatching {
     /// - Returns: Whether they keep a node, or may do so later.
     private mutating func match(_ launches: [Launch]) -> Bool {
         let work: [[PlannedWork]] = launches.map { self.work(of: $0.claim) }
-        let slots: [Slot] = launches.flatMap(self.slots).sorted { ($0.stage, $0.node) < ($1.stage, $1.node) }
+        // A node without devices takes no single pod, and would hold up those after it.
+        func rank(_ slot: Slot) -> (Slot.Stage, Int, NodeName) {
+            (slot.stage, self.hasDevices(slot.node) ? 0 : 1, slot.node)
+        }
+        let slots: [Slot] = launches.flatMap(self.slots).sorted { rank($0) < rank($1) }
         let before: Int = self.places.count
         self.divide(work.joined().filter { $0.freeNode == nil }, among: slots)
         // An order may wait in a cloud's queue for days. No free node idles for so long.
@@ -152,8 +156,10 @@ struct LaunchMatching {
     /// A gang chooses among its nodes itself. The pods of one controller may differ, for example in their volumes.
     private mutating func takePod(_ kind: PlannedWork.Kind, for slot: Slot) -> PodState? {
         let node: NodeState? = (self.futureNodes ?? self.view.nodes)[slot.node]
-        let hasDevices: Bool = node?.devicePools.isEmpty == false || node?.claimableDevices != nil
-        guard kind.workload.gang != nil || node?.isClosed == false && (hasDevices || kind.thousandths == 0) else {
+        guard
+            kind.workload.gang != nil
+                || node?.isClosed == false && (self.hasDevices(slot.node) || kind.thousandths == 0)
+        else {
             return nil
         }
         if self.unmatched[kind.workload] == nil {
@@ -176,6 +182,11 @@ struct LaunchMatching {
     }
 
     // MARK: Machines
+
+    private func hasDevices(_ name: NodeName) -> Bool {
+        let node: NodeState? = (self.futureNodes ?? self.view.nodes)[name]
+        return node?.devicePools.isEmpty == false || node?.claimableDevices != nil
+    }
 
     private func isUsable(_ node: NodeName) -> Bool {
         self.view.nodes[node]?.isClosed == false && self.view.interrupted.notices[node] == nil
