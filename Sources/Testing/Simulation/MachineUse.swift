@@ -7,6 +7,8 @@ struct MachineUse {
         /// When the cluster was as the buyer saw it.
         let millis: Int64
         let knownPods: Set<PodKey>
+        /// The nodes that the buyer had given to pods that were not bound yet.
+        let assumedNodes: [PodKey: NodeName]
         /// The pods for which the buyer has announced such machines.
         let pods: [PodKey]
         let isReplacementOrSpare: Bool
@@ -50,9 +52,11 @@ struct MachineUse {
         guard let published = replica.loop.published else { return }
         for claim in replica.newClaims(in: actions) {
             let purchases: [Purchase] = published.purchases?.purchases.filter { $0.offering == claim.offering } ?? []
+            var assumed: [PodKey: NodeName] = Dictionary(published.plan.assignments.map { ($0.pod, $0.node) }) { $1 }
+            for pod in published.snapshot.pods where published.unbound.contains(pod.key) { assumed[pod.key] = pod.node }
             self.orders[claim.token] = Order(
                 millis: min(now, published.atMillis - replica.clockOffset),
-                knownPods: Set(published.snapshot.pods.map(\.key)),
+                knownPods: Set(published.snapshot.pods.map(\.key)), assumedNodes: assumed,
                 pods: purchases.filter { $0.group == claim.group }.flatMap(\.pods),
                 isReplacementOrSpare: claim.replaces != nil || purchases.contains(where: \.isForSpares),
                 purpose: Census.PurchasePurpose(claim, among: purchases))
@@ -116,6 +120,13 @@ struct MachineUse {
             guard let recovery = self.recoveryMillis[node] else { return false }
             return recovery >= order.millis - Self.lagMillis
         }
+    }
+
+    /// Whether a pod of the order runs where the buyer had placed another pod, just before it stopped leading.
+    private static func hasReplacedLostPlacement(_ order: Order, _ world: ChaosWorld) -> Bool {
+        let used: Set<NodeName> = Set(order.pods.compactMap { world.store.pods[$0]?.state.node })
+        return world.leaderSinceMillis > order.millis
+            && order.assumedNodes.contains { used.contains($1) && world.store.pods[$0]?.state.node != $1 }
     }
 
     /// Whether a pod of the order has started sooner, on what other work has left of a node.
@@ -188,7 +199,8 @@ struct MachineUse {
         let hasLapsed: Bool = self.timesWithoutLeader.contains { $0.contains(holdEnd) }
         guard !hasLapsed, !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded,
             !hasLaterWork,
-            !Self.hasFilledGap(order, world), !self.hasRecoveryOrDenial(order, world),
+            !Self.hasFilledGap(order, world), !Self.hasReplacedLostPlacement(order, world),
+            !self.hasRecoveryOrDenial(order, world),
             !self.hasLostMachine(order, world), !self.hasOtherMachines(order, token: machine.token, world)
         else { return nil }
         let fate: String = order.pods.allSatisfy(self.startedPods.contains) ? "had other nodes" : "did not start"
