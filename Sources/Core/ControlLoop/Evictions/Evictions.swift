@@ -97,7 +97,11 @@ struct Evictions: Sendable {
         lazy var ledger = view.ledger()
         var leaving = view.decisions.evictions
         return evictions.flatMap { proposed -> [Step] in
-            let eviction = proposed.filter { view.pods[$0.key].map(view.isLeaving) == false }
+            // A pinned pod that Berth is binding is no longer stuck.
+            let eviction = proposed.filter { key, reason in
+                view.pods[key].map(view.isLeaving) == false
+                    && !(reason.isOfStuckPod && view.decisions.assignment(of: key) != nil)
+            }
             for key in eviction.keys { self.forget(key) }
             if !view.isBlind, eviction.values.allSatisfy({ view.cause(of: $0) == .reclaimedNode }) {
                 return Self.steps(eviction, view, Step.call)
