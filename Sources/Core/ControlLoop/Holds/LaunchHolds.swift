@@ -42,9 +42,11 @@ struct LaunchHolds {
         self.init(matching, on: view.nodes, view)
     }
 
-    /// The existing nodes that launches keep for waiting work.
+    /// The existing nodes that launches keep for waiting work. A replica that does not lead knows only the claims.
     static func heldNodes(_ view: ClusterView) -> Set<NodeName> {
-        guard !view.launches.table.holdingTokens.isEmpty else { return [] }
+        guard !view.launches.table.holdingTokens.isEmpty else {
+            return Set(view.launches.machinesOfIncompleteClaims.compactMap { view.cluster.nodeByMachine[$0] })
+        }
         let holds: LaunchHolds = LaunchHolds(view, besides: []) { $0 }
         return Set(holds.nodes.values).union(holds.standIns.compactMap(\.nominatedNode))
     }

@@ -81,6 +81,13 @@ struct NodeLaunches: Sendable {
         return launches
     }
 
+    /// On a replica that does not lead: the machines of the gangs whose claims still expect others.
+    var machinesOfIncompleteClaims: [MachineID] {
+        guard !self.isLeader else { return [] }
+        return self.observed.values.filter { $0.group != nil && !$0.machines(.expected).isEmpty }.flatMap(\.machines)
+            .map(\.id)
+    }
+
     /// Also on a replica that does not lead.
     func claimedOfferings(of pool: String) -> Set<OfferingKey> {
         Set((self.all.map(\.claim) + self.observed.values).filter { $0.pool == pool }.map(\.offering))
