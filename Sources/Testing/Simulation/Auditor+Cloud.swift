@@ -67,7 +67,8 @@ extension Auditor {
 
     func capacityFinding(of world: ChaosWorld) -> String? {
         if let finding = self.orderFinding(of: world) ?? self.deviceFinding(of: world) { return finding }
-        let living = world.cloud.living.filter { !world.isOrdinary($0) && !self.isUntraceable($0, world.cloud) }
+        let strays: Set<MachineID> = self.strayMachines(of: world)
+        let living = world.cloud.living.filter { !world.isOrdinary($0) && !strays.contains($0.id) }
         for machine in living {
             let claim = world.store.claims.values.first { $0.machines.contains { $0.id == machine.id } }
             guard claim != nil else { return "machine \(machine.id) of \(machine.token) is in no claim" }
@@ -108,13 +109,23 @@ extension Auditor {
         return self.forgottenMachines.contains(lost.id) || self.isUntraceable(lost, cloud)
     }
 
+    /// The untraceable machines. A group does not say which machine replaces which, so Berth may have adopted one of them
+    /// in place of another successor.
+    private func strayMachines(of world: ChaosWorld) -> Set<MachineID> {
+        let claimed: Set<MachineID> = Set(world.store.claims.values.flatMap(\.machines).map(\.id))
+        let untraceable: [MachineID] = world.cloud.living.filter { self.isUntraceable($0, world.cloud) }.map(\.id)
+        let others: [MachineID] = world.cloud.living.filter {
+            $0.predecessor != nil && !claimed.contains($0.id) && !untraceable.contains($0.id)
+        }.map(\.id)
+        return Set(untraceable + others.prefix(untraceable.count(where: claimed.contains)))
+    }
+
     /// Berth must report an empty machine that it cannot trace, so that the operator can remove it.
     private func untraceableFinding(of world: ChaosWorld) -> String? {
         let reported: [NodeName] =
             world.leaseHolder.flatMap { world.replicas[$0].loop.published?.unownedEmptyNodes } ?? []
         let claimed: Set<MachineID> = Set(world.store.claims.values.flatMap(\.machines).map(\.id))
-        return world.cloud.living.filter { self.isUntraceable($0, world.cloud) && !claimed.contains($0.id) }
-            .map { NodeName($0.id.rawValue) }
+        return self.strayMachines(of: world).subtracting(claimed).sorted().map { NodeName($0.rawValue) }
             .first { world.store.nodes[$0] != nil && world.store.workPods(on: $0).isEmpty && !reported.contains($0) }
             .map { "machine \($0) is empty and in no claim, and no plan says so" }
     }
@@ -144,8 +155,10 @@ extension Auditor {
             return "machine \(machine.id) is empty and was not scaled down"
         }
         // Berth counts untraceable machines towards the pool's size, although it cannot delete them.
-        let untraceable = world.cloud.living.count { $0.pool == pool.name && self.isUntraceable($0, world.cloud) }
-        if living.count + untraceable >= pool.maxNodes || empty.count + untraceable >= kept { return nil }
+        let untraceable = self.strayMachines(of: world).count { world.cloud.instances[$0]?.pool == pool.name }
+        // A node that only a stuck pod awaits is as ready for work as any empty one.
+        let idleCount: Int = living.count { world.store.workPods(on: NodeName($0.id.rawValue)).isEmpty }
+        if living.count + untraceable >= pool.maxNodes || idleCount + untraceable >= kept { return nil }
         return "\(pool.name) has \(living.count) nodes, \(empty.count) of them empty, and keeps \(kept)"
     }
 
