@@ -17,7 +17,8 @@ struct MachineUse {
 
     private var orders: [String: Order] = [:]
     private var usedNodes: Set<NodeName> = []
-    private var startedPods: Set<PodKey> = []
+    /// When each pod first had a node.
+    private var startMillis: [PodKey: Int64] = [:]
     private var lastPodEndMillis: Int64 = .min
     private var lastFaultMillis: Int64 = .min
     /// Like `lastFaultMillis`, but with the harmless faults, which may delay Berth.
@@ -85,7 +86,8 @@ struct MachineUse {
         }
         self.nominations[pod.state.key] = nil
         self.usedNodes.insert(node)
-        guard self.startedPods.insert(pod.state.key).inserted else { return }
+        guard self.startMillis[pod.state.key] == nil else { return }
+        self.startMillis[pod.state.key] = now
         let isNewNode: Bool = now - Self.nominationMillis <= self.registrationMillis[node] ?? now
         if isNewNode || self.nominations.values.contains(node) || now - Self.lagMillis <= self.swapMillis[node] ?? .min
             || now - Self.faultMillis <= self.lastDelayMillis
@@ -194,16 +196,22 @@ struct MachineUse {
         }
         let hasOutlivedNotice: Bool = order.pods.compactMap { world.store.pods[$0]?.state.node }
             .contains(where: world.auditor.noticedNodes.contains)
-        // Nobody could place the order's pods before its hold ended.
+        // No replica led when the hold ended, and other work has taken a bought machine since.
         let holdEnd: Int64 = order.millis + world.replicas[0].loop.configuration.joinMillis
-        let hasLapsed: Bool = self.timesWithoutLeader.contains { $0.contains(holdEnd) }
+        let hasLapsed: Bool =
+            self.timesWithoutLeader.contains { $0.contains(holdEnd) }
+            && self.startMillis.contains { key, millis in
+                guard millis >= holdEnd, !order.pods.contains(key), let node = world.store.pods[key]?.state.node else {
+                    return false
+                }
+                return world.cloud.instances[MachineID(node.rawValue)]?.offering == machine.offering
+            }
         guard !hasLapsed, !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded,
-            !hasLaterWork,
-            !Self.hasFilledGap(order, world), !Self.hasReplacedLostPlacement(order, world),
+            !hasLaterWork, !Self.hasFilledGap(order, world), !Self.hasReplacedLostPlacement(order, world),
             !self.hasRecoveryOrDenial(order, world),
             !self.hasLostMachine(order, world), !self.hasOtherMachines(order, token: machine.token, world)
         else { return nil }
-        let fate: String = order.pods.allSatisfy(self.startedPods.contains) ? "had other nodes" : "did not start"
+        let fate: String = order.pods.allSatisfy { self.startMillis[$0] != nil } ? "had other nodes" : "did not start"
         return "no pod has used \(machine.id) of \(machine.token): \(order.pods) \(fate), at \(world.now)"
     }
 }
