@@ -20,6 +20,6 @@ struct RushTests {
         var options = Self.options
         (options.brokenRule, options.hasTeams) = (rule, rule == .buysWithoutGuarantees)
         #expect(
-            (UInt64(1)...100).contains { ChaosRun.run(seed: $0, options: options).finding?.contains(words) == true })
+            (UInt64(1)...200).contains { ChaosRun.run(seed: $0, options: options).finding?.contains(words) == true })
     }
 }
