@@ -224,7 +224,8 @@ extension Auditor {
         guard let guarantee = pod.labels[label].flatMap({ policy.guarantees[$0] }) else { return false }
         // A service fills the guarantee before jobs do. Most simulated jobs never end, so their run time does not tell.
         func isJob(_ pod: PodState) -> Bool {
-            !pod.runTime.isService || pod.stopCost.hasConsent
+            !pod.runTime.isService
+                || pod.stopCost.hasConsent && !placements.snapshot.budgets.contains { $0.covers(pod) }
                 || [.resumes, .repeats].contains(pod.stopCost.kind) && !pod.refusesDisruption
         }
         let held: [PodState] = placements.snapshot.pods.filter {
