@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Nominates a gang's gated members to its bought nodes while it waits for the rest. kube-scheduler knows no
+/// Nominates a gang's gated members to its bought nodes while it waits for the rest. kube-scheduler ignores
 /// `LaunchHolds`, so it would give each node to an ordinary pod as soon as it is ready.
 extension ClusterView {
     /// Members that can take each other's places.
