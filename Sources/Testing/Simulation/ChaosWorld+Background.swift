@@ -4,7 +4,7 @@ import SchedulingModel
 
 /// Runs the analyses of the replicas at the loop's own pace. Their results are delayed, overtaken by later ones, or lost.
 extension ChaosWorld {
-    /// Passes an analysis to a loop, and keeps its contents out of the trace.
+    /// Passes an analysis to a loop, and keeps its details out of the trace.
     struct AnalysisResult: CustomStringConvertible {
         let deliver: (inout ControlLoop) -> Void
 
@@ -47,8 +47,12 @@ extension ChaosWorld {
 
     mutating func receive(_ result: AnalysisResult, by index: Int, _ generation: Int) {
         guard self.replicas[index].isAlive, self.replicas[index].generation == generation else { return }
+        let before: String? = self.options.keepsTrace ? self.replicas[index].loop.published?.waitsBrief : nil
         result.deliver(&self.replicas[index].loop)
         self.apply(.tick, to: index)
+        if self.options.keepsTrace, let waits = self.replicas[index].loop.published?.waitsBrief, waits != before {
+            self.note("replica \(index) finds \(waits)")
+        }
     }
 
     mutating func endAnalysis(of index: Int, _ generation: Int) {
@@ -57,5 +61,18 @@ extension ChaosWorld {
         self.replicas[index].loop.noteAnalysis(
             took: .milliseconds(self.analysisMillis), untilMillis: self.now + self.replicas[index].clockOffset)
         self.startAnalysis(of: index)
+    }
+}
+
+extension PublishedPlan {
+    /// For traces: what the pods wait for, and what is reserved.
+    fileprivate var waitsBrief: String {
+        let waits: [String: [PendingPod]] = Dictionary(grouping: self.plan.pending) { pending in
+            self.newNodes[pending.pod].map { "a new \($0)" } ?? pending.reason.rawValue
+        }
+        let parts: [String] =
+            waits.map { "\($0.value.map(\.pod.name).sorted().joined(separator: " ")): \($0.key)" }.sorted()
+            + self.plan.reservations.map { "\($0.name) reserves \($0.nodes) for \($0.cause)" }
+        return parts.isEmpty ? "no waiting pod" : parts.joined(separator: "; ")
     }
 }
