@@ -57,6 +57,12 @@ public struct LaunchBackoff: Sendable {
             failures: entry?.failures ?? 0, untilSeconds: max(until, entry?.untilSeconds ?? until))
     }
 
+    /// Keeps the offering back from now on for the shortest wait of its back-off, which does not grow.
+    package mutating func pauseAgain(_ key: OfferingKey, atSeconds now: Int64) {
+        let failures: Int = max(1, self.entries[key]?.failures ?? 0)
+        self.pause(key, untilSeconds: now + self.longestWait(after: failures - 1) / 2)
+    }
+
     /// Keeps other launches back while a smaller one is tried. If that is refused too, the back-off grows.
     package mutating func awaitSmallerLaunch(_ key: OfferingKey, atSeconds now: Int64) {
         self.pause(key, untilSeconds: now + self.firstWaitSeconds)
@@ -82,8 +88,12 @@ public struct LaunchBackoff: Sendable {
 
     public mutating func machineJoined(_ key: OfferingKey) { self.setbacks.machineJoined(key) }
 
+    private func longestWait(after failures: Int) -> Int64 {
+        min(self.longestWaitSeconds, self.firstWaitSeconds << Int64(min(failures, 16)))
+    }
+
     private mutating func wait(after failures: Int) -> Int64 {
-        let wait = min(self.longestWaitSeconds, self.firstWaitSeconds << Int64(min(failures, 16)))
+        let wait: Int64 = self.longestWait(after: failures)
         return wait / 2 + Int64(self.generator.int(in: 0...Int(wait - wait / 2)))
     }
 

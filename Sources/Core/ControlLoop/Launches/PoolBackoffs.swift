@@ -47,7 +47,7 @@ struct PoolBackoffs: Sendable {
         for key in Set(others + [claim.offering]).sorted() {
             self[claim.pool].launchFailed(key, atSeconds: view.now.seconds)
             // The refusal does not count if a back-off is running, but that may be about to end.
-            self[claim.pool].pause(key, untilSeconds: view.now.seconds + self.new.firstWaitSeconds / 2)
+            self[claim.pool].pauseAgain(key, atSeconds: view.now.seconds)
             self.knownToKarpenter.remove(NodeOffering.ID(pool: claim.pool, key: key))
         }
     }
