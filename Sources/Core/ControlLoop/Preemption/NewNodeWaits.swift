@@ -22,10 +22,12 @@ struct NewNodeWaits: Sendable {
     func contains(_ pod: PodKey) -> Bool { self.pods[pod] != nil }
 
     /// Until a new leader's first analysis, the launch claims say who waits. Guaranteed work would otherwise take the nodes of others.
+    /// No node is late yet: a replica that does not lead also counts purchases that nobody makes.
     ///
     /// - Returns: The pods that wait.
     mutating func recall(_ view: ClusterView) -> [PodKey] {
         guard !view.configuration.planner.queue.guarantees.isEmpty else { return [] }
+        self.lateTimes = [:]
         let work: [PlannedWork] = view.launches.busy.filter(\.isUnderWay).flatMap(\.claim.work)
         for workload in Set(work.flatMap(\.podCounts.keys).map(\.workload)) {
             let own: [ObservedPod] =
