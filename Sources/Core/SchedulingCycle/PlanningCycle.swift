@@ -117,7 +117,9 @@ struct PlanningCycle {
             }
             var waiting: [DemandUnit] = []
             _ = self.lifting(lower) { cycle in
-                waiting = cycle.placedBeyondGuarantees(cycle.placingConfined(tier))
+                let (others, younger) = cycle.placingConfined(tier)
+                waiting = cycle.placedBeyondGuarantees(others)
+                for unit in younger { _ = cycle.reserveNodes(for: unit, becauseOf: .longWait) }
                 return waiting.isEmpty
             }
             return waiting

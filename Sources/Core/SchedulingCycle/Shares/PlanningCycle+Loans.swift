@@ -45,11 +45,17 @@ extension PlanningCycle {
 
     /// Gives the units that may use only some GPU models their turn. They reserve only once overdue, and do not backfill.
     ///
-    /// - Returns: The other units.
-    mutating func placingConfined(_ units: ArraySlice<DemandUnit>) -> ArraySlice<DemandUnit> {
-        guard !self.guarantees.confined.isEmpty else { return units }
+    /// - Returns: The other units, and those that reserve only after them, because their owner has an older one.
+    mutating func placingConfined(
+        _ units: ArraySlice<DemandUnit>
+    ) -> (others: ArraySlice<DemandUnit>, younger: [DemandUnit]) {
+        guard !self.guarantees.confined.isEmpty else { return (units, []) }
         let others: [DemandUnit] = units.filter { self.guarantees.confined[$0.subject] == nil }
         let reserved: NodeBitset = self.reservedNodes(of: others)
+        let oldest: [String: Int64] = Dictionary(
+            others.filter { self.rules.isOverdue($0.ticket) }.map { ($0.ticket.owner, $0.ticket.sinceSeconds) },
+            uniquingKeysWith: min)
+        var younger: [DemandUnit] = []
         self.currentShares().offer(Array(units)) { unit in
             guard let confinement = self.guarantees.confined[unit.subject] else { return false }
             let nodes: NodeBitset = NodeBitset(capacity: self.state.nodeCount) {
@@ -61,9 +67,15 @@ extension PlanningCycle {
             let cause: Reservation.Cause? = self.rules.cause(for: unit.ticket)
             guard cause == .longWait || cause == .lostMember && self.rules.isOverdue(unit.ticket) else { return false }
             self.guarantees.confined[unit.subject] = Confinement(nodes: nodes, refusal: confinement.refusal)
+            if cause == .longWait, oldest[unit.ticket.owner] ?? .max < unit.ticket.sinceSeconds,
+                self.reservedNodes(of: [unit]).isEmpty
+            {
+                younger.append(unit)
+                return false
+            }
             return self.reserveNodes(for: unit, becauseOf: .longWait)
         }
-        return others[...]
+        return (others[...], younger)
     }
 
     /// The units for whose pods a node or a pool has devices of this model.
