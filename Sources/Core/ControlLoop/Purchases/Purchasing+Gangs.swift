@@ -24,6 +24,18 @@ extension Purchasing {
         return min(purchase.nodeCount, max(1, (missing + membersPerNode - 1) / membersPerNode))
     }
 
+    /// The gangs for which nothing more is bought or ordered, although they lack nodes. The machines that they have got
+    /// will soon be free, so the purchases for other pods may be needless.
+    static func strandedGangs(by purchases: PurchasePlan, _ view: ClusterView) -> Set<PodGroupKey> {
+        guard !purchases.purchases.isEmpty, !view.launches.table.holdingTokens.isEmpty else { return [] }
+        let ordered: [LaunchClaim] = view.launches.busy.map(\.claim).filter { $0.phase == .launching }
+        let gangs: Set<PodGroupKey> = Set(
+            purchases.unserved.compactMap { view.pods[$0.pod].flatMap { view.gangs.gang(of: $0.state) } })
+        return gangs.filter { gang in
+            !ordered.contains { $0.plans(.gang(gang)) } && !purchases.purchases.contains { $0.group == gang }
+        }
+    }
+
     /// See `CapacityPlanner.nodePrices`.
     static func nodePrices(_ view: ClusterView) -> [NodeName: Int64] {
         let shrinking: Set<String> = Set(view.countedPools.filter { $0.nodeCount > $0.minNodes }.map(\.name))

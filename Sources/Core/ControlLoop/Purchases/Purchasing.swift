@@ -80,6 +80,10 @@ struct Purchasing: Sendable {
     ) throws(RefusedPlan) -> (purchases: PurchasePlan, proposals: [Proposal]) {
         var proposals: [Proposal] = []
         var purchases = try self.bestPurchases(for: outlook.plan, outlook.future, view)
+        if let later = outlook.future.endingLaunchHolds(of: Self.strandedGangs(by: purchases, view)) {
+            let fewer: PurchasePlan = try self.bestPurchases(for: try later.trial.plan(), later, view)
+            if fewer.unserved.count <= purchases.unserved.count { purchases = fewer }
+        }
         if let (gang, moved) = try Self.move(insteadOf: purchases, present.plan, present.snapshot, view) {
             proposals.append(.moveGang(gang))
             purchases = moved

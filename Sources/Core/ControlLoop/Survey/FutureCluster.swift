@@ -4,9 +4,9 @@ import SchedulingModel
 
 /// The cluster as it will be when the bought nodes have joined and the interrupted nodes are gone.
 struct FutureCluster {
-    let trial: Trial
+    private(set) var trial: Trial
     /// The trial's cluster.
-    let snapshot: ClusterSnapshot
+    private(set) var snapshot: ClusterSnapshot
     /// The launch token of each bought node that has not joined or is still starting. A node that does not exist yet
     /// has a made-up name.
     private(set) var tokens: [NodeName: String] = [:]
@@ -90,6 +90,17 @@ struct FutureCluster {
         // Sorted, they make each later plan quicker.
         (trial.nodes, trial.pods) = (self.snapshot.nodes, self.snapshot.pods)
         self.trial = trial
+    }
+
+    /// The cluster once the holds of these gangs on their bought nodes have ended. Nil if they have none.
+    func endingLaunchHolds(of gangs: Set<PodGroupKey>) -> FutureCluster? {
+        var later: FutureCluster = self
+        later.trial.pods.removeAll {
+            $0.standIn?.cause == .newNodes && $0.standIn?.workload.gang.map(gangs.contains) == true
+        }
+        guard later.trial.pods.count < self.trial.pods.count else { return nil }
+        later.snapshot = later.trial.snapshot
+        return later
     }
 
     /// Keeps the pods that have yet to move off the places of earlier moves. Any pod of a controller may take its stand-ins'
