@@ -47,18 +47,20 @@ struct LaunchMatching {
         self.earlyNodes = view.launches.earlyNodes(view.poolView)
         var (groups, positions): ([[Launch]], [NodeOffering.ID: Int]) = ([], [:])
         let launches: [Launch] = view.launches.table.holdingTokens.compactMap { view.launches[$0] }
+        let swapped: Set<String> = self.swappedTokens(among: launches)
         for launch in launches.sorted(by: {
             ($0.claim.sinceMillis, $0.claim.token) > ($1.claim.sinceMillis, $1.claim.token)
         }) {
+            // A node group does not say for which request it has added a node.
+            let isShared: Bool =
+                view.templates.pool(named: launch.claim.pool)?.reusesLeavingNodes == true
+                || swapped.contains(launch.claim.token)
             if launch.claim.phase == .closing || !launch.isUnderWay && self.isLate(launch) {
                 self.endedTokens.append(launch.claim.token)
-            } else if let position = positions[launch.claim.offeringID] {
+            } else if isShared, let position = positions[launch.claim.offeringID] {
                 groups[position].append(launch)
             } else {
-                // A node group does not say for which request it has added a node.
-                if view.templates.pool(named: launch.claim.pool)?.reusesLeavingNodes == true {
-                    positions[launch.claim.offeringID] = groups.count
-                }
+                if isShared { positions[launch.claim.offeringID] = groups.count }
                 groups.append([launch])
             }
         }
@@ -68,6 +70,27 @@ struct LaunchMatching {
     /// Whether pods of the workload need devices, and have no place.
     func lacksPlaces(for workload: StandIn.Workload) -> Bool {
         self.unmatched[workload]?.contains { $0.key.thousandths > 0 && !$0.value.isEmpty } ?? false
+    }
+
+    /// The launches whose work runs on a machine of an equal launch, and those launches. That happens if a node is ready
+    /// before the provider has named the machines.
+    private func swappedTokens(among launches: [Launch]) -> Set<String> {
+        guard launches.count > 1 else { return [] }
+        var buyers: [NodeOffering.ID: [StandIn.Workload: Set<String>]] = [:]
+        for claim in launches.map(\.claim) {
+            for kind in claim.work.flatMap(\.podCounts.keys) {
+                buyers[claim.offeringID, default: [:]][kind.workload, default: []].insert(claim.token)
+            }
+        }
+        return launches.map(\.claim).reduce(into: []) { swapped, claim in
+            let nodes: [NodeName] = claim.machines.compactMap { self.view.cluster.nodeByMachine[$0.id] }
+            for pod in nodes.flatMap(self.view.workPods) where pod.state.usesDevices {
+                guard let tokens = buyers[claim.offeringID]?[self.view.workload(of: pod.state)],
+                    !tokens.contains(claim.token)
+                else { continue }
+                swapped.formUnion(tokens.union([claim.token]))
+            }
+        }
     }
 
     private func isLate(_ launch: Launch) -> Bool { self.view.now >= self.view.launches.joinDeadline(launch) }
