@@ -196,6 +196,8 @@ extension PoolAction.Kind {
     /// A short description for traces.
     var brief: String {
         switch self {
+        case .record(let claim) where claim.version == 0 && !claim.work.isEmpty:
+            "record \(claim.brief) for \(Set(claim.work.flatMap(\.podCounts.keys).map(\.workload.description)).sorted())"
         case .record(let claim): "record \(claim.brief)"
         case .launch(let claim): "launch \(claim.brief)"
         case .forget(let claim): "forget \(claim.brief)"

@@ -78,6 +78,7 @@ extension ChaosWorld {
         self.note(
             "\(workload.name): \(podCount) pods of \(workload.devicesPerPod)\(workload.sharesDevices ? " shared" : ""), min \(workload.minMember ?? 0), \(workload.mechanismText), \(workload.stopCost.cause)"
                 + (workload.team.map { ", team \($0)" } ?? "")
+                + (workload.nodeSelector.isEmpty ? "" : ", selects nodes")
         )
         self.workloads.append(workload)
         self.submitToKueue(self.workloads.count - 1)
