@@ -93,7 +93,7 @@ struct LaunchMatching {
         }
     }
 
-    private func isLate(_ launch: Launch) -> Bool { self.view.now >= self.view.launches.joinDeadline(launch) }
+    private func isLate(_ launch: Launch) -> Bool { self.view.now >= self.view.launches.holdDeadline(launch) }
 
     /// - Parameter launches: They share their machines.
     /// - Returns: Whether they keep a node, or may do so later.

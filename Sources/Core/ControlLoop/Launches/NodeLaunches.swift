@@ -141,8 +141,16 @@ struct NodeLaunches: Sendable {
 
     /// When the launches that keep nodes for their work are late.
     var holdDeadlines: [Instant] {
-        self.table.holdingTokens.compactMap { self.table[$0].map(self.joinDeadline) } + self.followedHolds.values
+        self.table.holdingTokens.compactMap { self.table[$0].map(self.holdDeadline) } + self.followedHolds.values
     }
+
+    /// When a launch whose machines have all joined stops keeping them. Its work gets a chance to start even after the join
+    /// deadline, because a new leader may find the nodes only then.
+    func holdDeadline(_ launch: Launch) -> Instant {
+        max(self.joinDeadline(launch), launch.lastJoin.map { $0 + Self.lastChanceMillis } ?? .min)
+    }
+
+    private static let lastChanceMillis: Int64 = 10_000
 
     /// Marks the machine for deletion. `ClusterView.deletions(in:)` decides when it is deleted.
     mutating func delete(_ machine: MachineID, of token: String) {
