@@ -17,6 +17,8 @@ struct MachineUse {
 
     private var orders: [String: Order] = [:]
     private var usedNodes: Set<NodeName> = []
+    /// The labels of each node; for a used one, those that it had when it got its first pod.
+    private var firstLabels: [NodeName: [String: String]] = [:]
     /// When each pod first had a node.
     private var startMillis: [PodKey: Int64] = [:]
     private var lastPodEndMillis: Int64 = .min
@@ -69,6 +71,7 @@ struct MachineUse {
     mutating func note(_ change: SimulatedStore.Change, atMillis now: Int64) {
         if case .node(let node) = change {
             if self.registrationMillis[node.name] == nil { self.registrationMillis[node.name] = now }
+            if !self.usedNodes.contains(node.name) { self.firstLabels[node.name] = node.labels }
             if !node.healthFacts.reports.isEmpty {
                 self.faultyNodes.insert(node.name)
             } else if self.faultyNodes.remove(node.name) != nil {
@@ -156,6 +159,25 @@ struct MachineUse {
         }
     }
 
+    /// Whether the order's gang still waits, and counted on an earlier machine that went to its own buyers before it had
+    /// the labels that the gang selects. Berth does not keep a node idle for a label, which may never come.
+    private func hasMissedLabel(_ order: Order, _ world: ChaosWorld) -> Bool {
+        guard let member = order.pods.first.flatMap({ world.store.pods[$0]?.state }), member.group != nil,
+            member.node == nil
+        else { return false }
+        func isSelected(_ labels: [String: String]?) -> Bool {
+            member.constraints.nodeSelector.allSatisfy { labels?[$0.key] == $0.value }
+        }
+        return world.cloud.living.contains { machine in
+            let node: NodeName = NodeName(machine.id.rawValue)
+            return machine.bornMillis <= order.millis && isSelected(world.store.nodes[node]?.labels)
+                && !isSelected(self.firstLabels[node])
+                && self.buyers(of: machine, world).contains {
+                    $0.node == node && self.startMillis[$0.key] ?? .min > order.millis
+                }
+        }
+    }
+
     private func buyers(of machine: SimulatedCloud.Instance, _ world: ChaosWorld) -> [PodState] {
         self.orders[machine.token]?.pods.compactMap { world.store.pods[$0]?.state } ?? []
     }
@@ -208,7 +230,7 @@ struct MachineUse {
             }
         guard !hasLapsed, !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded,
             !hasLaterWork, !Self.hasFilledGap(order, world), !Self.hasReplacedLostPlacement(order, world),
-            !self.hasRecoveryOrDenial(order, world),
+            !self.hasRecoveryOrDenial(order, world), !self.hasMissedLabel(order, world),
             !self.hasLostMachine(order, world), !self.hasOtherMachines(order, token: machine.token, world)
         else { return nil }
         let fate: String = order.pods.allSatisfy { self.startMillis[$0] != nil } ? "had other nodes" : "did not start"
