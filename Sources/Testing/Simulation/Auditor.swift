@@ -207,7 +207,8 @@ struct Auditor {
     private func keepsOthersWaiting(_ group: PodGroupKey, _ world: ChaosWorld) -> Bool {
         let cluster = world.store.observed
         let waiting = Set(cluster.pods.filter { $0.state.schedulingPhase == .pending }.map(\.state.key))
-        let pods = self.demand(in: cluster, world).map { pod in
+        let confined: [PodKey: [NodeName]] = self.confinedPodsThatFitNowhere(in: cluster, world)
+        let pods = self.demand(in: cluster, confined: confined, world).map { pod in
             var state = pod
             guard state.group == group else { return state }
             state.schedulingPhase = .pending
@@ -251,6 +252,15 @@ struct Auditor {
         }
     }
 
+    /// The nodes of the pods that may use only some models. They are told what they lack, if they fit on no node at all.
+    private func confinedPodsThatFitNowhere(in cluster: ObservedCluster, _ world: ChaosWorld) -> [PodKey: [NodeName]] {
+        let unguaranteed: [NodeName] = cluster.nodes.map(\.name).filter {
+            world.hasTeams && world.guarantees(of: world.teamShares.model(of: $0)).isEmpty
+        }
+        return self.podsThatMayNotBorrow(in: cluster, reportedAs: [.insufficientGPUs, .insufficientCPU], world)
+            .mapValues { $0 + unguaranteed }.filter { !$0.value.isEmpty }
+    }
+
     /// Returns a finding if the planner could still place a pending pod, with or without preemption.
     private func unplaced(_ world: ChaosWorld) -> String? {
         let cluster = world.store.observed
@@ -267,14 +277,8 @@ struct Auditor {
             if let workload = plan.setAside.first {
                 return "the verifier refuses the last plan: \(workload.violations)"
             }
-            // A pod that may use only some models is told what it lacks, if it fits on no node at all. It must
-            // still preempt on those models.
-            let unguaranteed: [NodeName] = cluster.nodes.map(\.name).filter {
-                world.hasTeams && world.guarantees(of: world.teamShares.model(of: $0)).isEmpty
-            }
-            let confined: [PodKey: [NodeName]] = self.podsThatMayNotBorrow(
-                in: cluster, reportedAs: [.insufficientGPUs, .insufficientCPU], world
-            ).mapValues { $0 + unguaranteed }.filter { !$0.value.isEmpty }
+            // Such a pod must still preempt on its models.
+            let confined: [PodKey: [NodeName]] = self.confinedPodsThatFitNowhere(in: cluster, world)
             let preemptions: [Preemption] = try (confined.isEmpty ? plan : planned(confined: confined)).preemptions
             let open = preemptions.first { preemption in
                 !self.needsGuaranteedVictims(preemption, world)
