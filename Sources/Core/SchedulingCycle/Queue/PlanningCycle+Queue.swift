@@ -146,7 +146,14 @@ extension PlanningCycle {
             }
             var known: [WorkloadKey: Bool] = [:]
             var idle = IdlePlaces()
+            var spares: [NodeHolds.Hold] = obstacle == .heldForGood ? self.lastingSpares : []
             open = open.filter { position in
+                while let hold = spares.last, hold.unit.priority >= waiting[position].unit.priority {
+                    for (pod, node) in zip(spares.removeLast().pods, hold.nodes) {
+                        if let place = state.fit(pod, on: node) { state.assume(pod, place) }
+                    }
+                    known = [:]
+                }
                 guard self.topologyWait(of: waiting[position], in: state, &idle) == nil else { return false }
                 let unit = waiting[position].unit
                 let key = unit.key(in: &state)
@@ -159,6 +166,13 @@ extension PlanningCycle {
             }
             for position in open { waiting[position].obstacle = obstacle }
         }
+    }
+
+    /// The spares of gangs that never end. Lowest priority first.
+    private var lastingSpares: [NodeHolds.Hold] {
+        self.holds.all.filter { hold in
+            hold.cause == .spare && self.runningMembers(beside: hold).contains { self.snapshot.pods[$0].runsForGood }
+        }.sorted { $0.unit.priority < $1.unit.priority }
     }
 
     private func entries(of queue: [Waiting]) -> [QueueEntry] {
