@@ -147,7 +147,6 @@ struct ChaosWorld {
     var leaseHolder: Int? {
         didSet {
             guard self.leaseHolder != oldValue else { return }
-            if oldValue == nil { self.auditor.machineUse.timesWithoutLeader.append(self.leaderSinceMillis...self.now) }
             self.leaderSinceMillis = self.now
         }
     }

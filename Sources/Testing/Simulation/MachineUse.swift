@@ -34,7 +34,6 @@ struct MachineUse {
     private var lastPoolDenialMillis: Int64 = .min
     /// When evictions got a server error, as that of a pod with two budgets does.
     var evictionErrorMillis: [Int64] = []
-    var timesWithoutLeader: [ClosedRange<Int64>] = []
     private var denialMillis: [PodKey: Int64] = [:]
     private var faultyNodes: Set<NodeName> = []
     private var recoveryMillis: [NodeName: Int64] = [:]
@@ -218,17 +217,7 @@ struct MachineUse {
         }
         let hasOutlivedNotice: Bool = order.pods.compactMap { world.store.pods[$0]?.state.node }
             .contains(where: world.auditor.noticedNodes.contains)
-        // No replica led when the hold ended, and other work has taken a bought machine since.
-        let holdEnd: Int64 = order.millis + world.replicas[0].loop.configuration.joinMillis
-        let hasLapsed: Bool =
-            self.timesWithoutLeader.contains { $0.contains(holdEnd) }
-            && self.startMillis.contains { key, millis in
-                guard millis >= holdEnd, !order.pods.contains(key), let node = world.store.pods[key]?.state.node else {
-                    return false
-                }
-                return world.cloud.instances[MachineID(node.rawValue)]?.offering == machine.offering
-            }
-        guard !hasLapsed, !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded,
+        guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded,
             !hasLaterWork, !Self.hasFilledGap(order, world), !Self.hasReplacedLostPlacement(order, world),
             !self.hasRecoveryOrDenial(order, world), !self.hasMissedLabel(order, world),
             !self.hasLostMachine(order, world), !self.hasOtherMachines(order, token: machine.token, world)

@@ -36,8 +36,6 @@ struct Launch: Equatable {
     var successors: SuccessorSearch?
     /// When this process first saw each machine.
     var machineSeen: [MachineID: Instant] = [:]
-    /// When this process last found that a machine has joined.
-    var lastJoin: Instant?
     /// Machines whose node no longer exists, and since when.
     var missingSince: [MachineID: Instant] = [:]
     /// Machines whose interruption was announced long in advance. Losing them does not mean that spot capacity is

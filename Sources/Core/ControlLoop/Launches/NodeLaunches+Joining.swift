@@ -18,7 +18,6 @@ extension NodeLaunches {
                     if !view.cluster.isBlind { self.watchJoined(machine.id, node, &launch, now) }
                 } else if let node, view.templates.hasJoined(node, launch.claim, isLate: isLate) {
                     launch.claim.set(machine.id, to: .joined)
-                    launch.lastJoin = now
                     self.backoff.noteJoined(launch.claim.offeringID)
                     self.refusals.noteJoined(launch.claim)
                     if self.unusable.noteUsable(NodeOffering.ID(pool: launch.claim.pool, key: launch.claim.offering)) {

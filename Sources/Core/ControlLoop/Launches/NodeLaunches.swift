@@ -144,13 +144,17 @@ struct NodeLaunches: Sendable {
         self.table.holdingTokens.compactMap { self.table[$0].map(self.holdDeadline) } + self.followedHolds.values
     }
 
-    /// When a launch whose machines have all joined stops keeping them. Its work gets a chance to start even after the join
-    /// deadline, because a new leader may find the nodes only then.
+    /// When a launch whose machines have all joined stops keeping them. A new leader gives the work a last chance, because
+    /// the join deadline may have passed while no replica led.
     func holdDeadline(_ launch: Launch) -> Instant {
-        max(self.joinDeadline(launch), launch.lastJoin.map { $0 + Self.lastChanceMillis } ?? .min)
+        let deadline: Instant = self.joinDeadline(launch)
+        guard self.isLeader, launch.seenMillis < deadline + Self.longestLapseMillis else { return deadline }
+        return max(deadline, launch.seenMillis + Self.lastChanceMillis)
     }
 
     private static let lastChanceMillis: Int64 = 10_000
+    /// The work of an older launch has most likely run, and a workload of the same name is new.
+    private static let longestLapseMillis: Int64 = 3_600_000
 
     /// Marks the machine for deletion. `ClusterView.deletions(in:)` decides when it is deleted.
     mutating func delete(_ machine: MachineID, of token: String) {
