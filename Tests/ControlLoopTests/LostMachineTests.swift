@@ -220,6 +220,17 @@ struct LostMachineTests {
         #expect(adopted == [MachineID("m1")])
     }
 
+    @Test("the machines of an abandoned launch are listed soon, so that the loss of one is noticed")
+    func abandonedLaunch() {
+        let claim = LaunchClaim(
+            token: "old-1", pool: "gpus", offering: CapacityWorld.spot, count: 1, sinceMillis: 999_990_000,
+            phase: .closing, version: 5)
+        var world = CapacityWorld(pods: [], pool: Self.groupPool, claims: [claim])
+        world.pass(10_000)
+        world.answerList([Self.listed("m1", token: "old-1")])
+        #expect(world.briefs == ["record old-1 1 in a closing [m1 leaving]"])
+    }
+
     @Test("no replacement is expected for a machine whose node existed when it was deleted")
     func scaledDown() {
         var world = CapacityWorld.bought(1, pods: [], pool: Self.groupPool)

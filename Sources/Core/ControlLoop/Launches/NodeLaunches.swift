@@ -362,6 +362,10 @@ struct NodeLaunches: Sendable {
             launch.call.begin(outbox.ask(deletions, in: launch.claim.pool, now))
         } else if !launch.isSettled {
             self.lists.request(launch.claim.pool, atMillis: launch.uncertainUntil)
+            // A node group replaces a lost machine, and Berth adopts the successor only of one that it has listed.
+            if view.replacesLostMachines(launch.claim.pool) {
+                self.lists.request(launch.claim.pool, pausingMillis: 10_000, now)
+            }
         }
         self.table[token] = launch
     }
