@@ -156,6 +156,13 @@ extension PlanningCycle {
                 }
                 guard self.topologyWait(of: waiting[position], in: state, &idle) == nil else { return false }
                 let unit = waiting[position].unit
+                if obstacle == .heldForGood, trialsLeft > 0, let own = self.guarantees.confined[unit.subject] {
+                    trialsLeft -= 1
+                    if PreemptionSearch.fits(unit.subject, on: &state, among: own.modelNodes) { return false }
+                    guard PreemptionSearch.fits(unit.subject, on: &state) else { return true }
+                    waiting[position].obstacle = .awaitsOwnShare
+                    return false
+                }
                 let key = unit.key(in: &state)
                 if let fits = key.flatMap({ known[$0] }) { return !fits }
                 guard trialsLeft > 0 else { return false }

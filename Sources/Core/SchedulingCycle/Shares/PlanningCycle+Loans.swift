@@ -10,7 +10,9 @@ struct LoanRefusal {
 
 /// The nodes of the GPU models that a workload may use, and why it may not use the others.
 struct Confinement {
-    let nodes: NodeBitset
+    let modelNodes: NodeBitset
+    /// Those of `modelNodes` that the workload may use in this plan.
+    var nodes: NodeBitset
     let refusal: LoanRefusal
 }
 
@@ -39,7 +41,7 @@ extension PlanningCycle {
             let nodes: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { node in
                 sets.contains { $0?.contains(node) ?? true }
             }
-            self.guarantees.confined[unit.subject] = Confinement(nodes: nodes, refusal: refusal)
+            self.guarantees.confined[unit.subject] = Confinement(modelNodes: nodes, nodes: nodes, refusal: refusal)
         }
     }
 
@@ -66,7 +68,7 @@ extension PlanningCycle {
             if self.preempting([unit], on: nodes).isEmpty { return true }
             let cause: Reservation.Cause? = self.rules.cause(for: unit.ticket)
             guard cause == .longWait || cause == .lostMember && self.rules.isOverdue(unit.ticket) else { return false }
-            self.guarantees.confined[unit.subject] = Confinement(nodes: nodes, refusal: confinement.refusal)
+            self.guarantees.confined[unit.subject]?.nodes = nodes
             if cause == .longWait, oldest[unit.ticket.owner] ?? .max < unit.ticket.sinceSeconds,
                 self.reservedNodes(of: [unit]).isEmpty
             {
