@@ -13,7 +13,7 @@ struct DrainMoves {
     /// A gang, or a single pod.
     private struct Unit {
         let pods: [PodState]
-        /// Those on `passing` nodes.
+        /// Those on `passing` nodes, and on nodes that would not take their successors.
         let leaving: [PodKey]
     }
 
@@ -42,8 +42,10 @@ struct DrainMoves {
             guard Self.isAtRest(pods, view), candidates.obstacle(to: pods, for: .drain) == nil else { continue }
             // No node is bought for more pods than may go at once.
             if pod.replica == nil { candidates.add(job: pods) }
-            self.units.append(
-                Unit(pods: pods, leaving: pods.filter { $0.node.map(passing.contains) == true }.map(\.key)))
+            let leaving: [PodState] = pods.filter {
+                $0.node.map { passing.contains($0) || view.nodes[$0]?.isClosed == true } == true
+            }
+            self.units.append(Unit(pods: pods, leaving: leaving.map(\.key)))
         }
     }
 
@@ -63,8 +65,10 @@ struct DrainMoves {
         if let gang = pods.first.flatMap(view.gangs.gang), view.hasLostMinimum(gang) || view.isBelowMinimum(gang) {
             return false
         }
-        return pods.compactMap(\.node).allSatisfy {
-            view.interrupted.notices[$0] == nil && view.scaleDowns[$0]?.movesPods != true
+        return pods.compactMap(\.node).allSatisfy { name in
+            // A member on a node that is down would not end, so its gang could not start again.
+            view.interrupted.notices[name] == nil && view.scaleDowns[name]?.movesPods != true
+                && view.nodes[name].map { !$0.isDown || view.isVacated($0) } == true
         }
     }
 
