@@ -50,6 +50,12 @@ extension NodeLaunches {
             // A provider that names no other offering has launched the planned one.
             launch.claim.narrow(to: claim.offering, view)
             self.tombstones.noteLaunched(machines, after: launch.seenMillis)
+            // A node that registers again loses its launch's label, and a node group may count it for another order.
+            for machine in machines {
+                if let other = self.table.token(of: machine), other != claim.token {
+                    self.table[other]?.remove(machine)
+                }
+            }
         }
         let claim: LaunchClaim = launch.claim
         var isFailed = false
