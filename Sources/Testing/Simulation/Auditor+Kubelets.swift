@@ -54,7 +54,9 @@ extension Auditor {
             case .evict(let target, .notStarted(let gang)):
                 self.healthCounts.evictionsForStartTimeouts += 1
                 let members = replica.view.pods.values.filter { $0.state.group == gang }
-                if !replica.hasEvicted(target.uid), !members.contains(where: { $0.state.stall != nil }) {
+                // The rest of a gang must follow the members that have gone.
+                let isWhole: Bool = !members.contains { $0.state.node == nil || $0.state.isTerminating }
+                if isWhole, !replica.hasEvicted(target.uid), !members.contains(where: { $0.state.stall != nil }) {
                     self.report("\(target.key) is evicted with its gang, which has started, at \(world.now)")
                 }
             case .evict, .nominate, .read: break
