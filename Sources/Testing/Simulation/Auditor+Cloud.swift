@@ -168,9 +168,13 @@ extension Auditor {
         let snapshot = ClusterSnapshot(
             nodes: cluster.nodes, pods: self.demand(in: cluster, world), groups: cluster.groups,
             topology: cluster.topology)
+        // A bought node that has registered again lacks its labels, but still counts towards the pool's limits.
+        let claimed: Set<MachineID> = Set(world.store.claims.values.flatMap(\.machines).map(\.id))
         let pools = world.realPools.map { pool in
             var pool = pool
-            let living = world.cloud.living.filter { $0.pool == pool.name && !world.isOrdinary($0) }
+            let living = world.cloud.living.filter {
+                $0.pool == pool.name && (!world.isOrdinary($0) || claimed.contains($0.id))
+            }
             let price = Self.price(of: living, in: pool)
             pool.nodeCount = living.count
             pool.used = pool.capacity(of: living)
