@@ -181,8 +181,8 @@ struct MachineUse {
         self.orders[machine.token]?.pods.compactMap { world.store.pods[$0]?.state } ?? []
     }
 
-    /// Whether pods have got other machines in place of the order's: those of a lower priority, or those that an
-    /// abandoned launch brought at about that time. Each pod explains one unused machine. A gang's member explains all that were bought for the gang.
+    /// Whether pods have got other machines in place of the order's: those of a lower priority, those for moving
+    /// their siblings, or those that an abandoned launch brought at about that time. Each pod explains one unused machine. A gang's member explains all that were bought for the gang.
     ///
     /// - Parameter token: That of the machine that ends.
     private func hasOtherMachines(_ order: Order, token: String, _ world: ChaosWorld) -> Bool {
@@ -192,6 +192,10 @@ struct MachineUse {
                 abs(machine.bornMillis - order.millis) <= Self.lagMillis
             {
                 return running
+            }
+            if let replaced = world.store.claims[machine.token]?.replaces {
+                let owners: [ControllerKey] = world.store.workPods(on: replaced).map(\.state.controller)
+                return running.filter { owners.contains($0.controller) && order.pods.contains($0.key) }
             }
             let priority: Int32 = self.buyers(of: machine, world).map(\.priority).max() ?? .max
             return running.filter { $0.priority > priority && order.pods.contains($0.key) }
