@@ -170,14 +170,16 @@ struct Replacements: Sendable {
     }
 
     /// If a limit has room for the cheaper node only without the present one, one of several replicas goes first. Its
-    /// successor then waits for a purchase like any other pod, so no other pod may be waiting.
+    /// successor then waits for a purchase like any other pod, so no other pod may be waiting for one.
     private mutating func moveAtLimit(
         of workload: ReplacementPlanner.Workload, _ counted: [NodePool], _ candidates: MoveCandidates,
         _ trials: inout Trials
     ) throws(RefusedPlan) -> Move? {
         let (view, services) = (trials.view, Set(workload.pods.compactMap(\.replica?.service)))
+        func couldGetMachine(_ pod: PodState) -> Bool { counted.contains { $0.offerings.contains { $0.runs(pod) } } }
         guard services.count == workload.pods.count, trials.plan.queue.isEmpty,
-            !trials.plan.pending.contains(where: \.reason.isForLackOfNodes),
+            !view.stayingPods(trials.plan.pending.filter(\.reason.isForLackOfNodes).map(\.pod)).contains(
+                where: couldGetMachine),
             let pool = counted.firstIndex(where: { $0.name == workload.bought[0].node.pool }),
             min(counted[pool].headroom, counted[pool].countWithinLimits(workload.bought[0].offering)) <= 0,
             trials.anchorNodes(for: workload) == nil, services.allSatisfy({ view.impliedBudget(of: $0).readyCount > 1 })
