@@ -24,15 +24,18 @@ extension Purchasing {
         return min(purchase.nodeCount, max(1, (missing + membersPerNode - 1) / membersPerNode))
     }
 
-    /// The gangs for which nothing more is bought or ordered, although they lack nodes. The machines that they have got
-    /// will soon be free, so the purchases for other pods may be needless.
-    static func strandedGangs(by purchases: PurchasePlan, _ view: ClusterView) -> Set<PodGroupKey> {
-        guard !purchases.purchases.isEmpty, !view.launches.table.holdingTokens.isEmpty else { return [] }
-        let ordered: [LaunchClaim] = view.launches.busy.map(\.claim).filter { $0.phase == .launching }
-        let gangs: Set<PodGroupKey> = Set(
-            purchases.unserved.compactMap { view.pods[$0.pod].flatMap { view.gangs.gang(of: $0.state) } })
-        return gangs.filter { gang in
-            !ordered.contains { $0.plans(.gang(gang)) } && !purchases.purchases.contains { $0.group == gang }
+    /// The gangs that a limit keeps from the nodes that they lack, with the tokens of their launches. They cannot use the
+    /// machines that they have got, so the purchases for other pods may be needless.
+    static func strandedGangs(by purchases: PurchasePlan, _ view: ClusterView) -> [PodGroupKey: [String]] {
+        guard !purchases.purchases.isEmpty, !view.launches.table.holdingTokens.isEmpty else { return [:] }
+        let limited: [PodKey] = purchases.unserved.filter { $0.reason == .spendLimitReached || !$0.fullPools.isEmpty }
+            .map(\.pod)
+        let gangs: Set<PodGroupKey> = Set(view.stayingPods(limited).compactMap(view.gangs.gang))
+            .subtracting(purchases.purchases.compactMap(\.group))
+        let holding: [LaunchClaim] = view.launches.table.holdingTokens.compactMap { view.launches[$0]?.claim }
+        return gangs.reduce(into: [:]) { stranded, gang in
+            let own: [LaunchClaim] = holding.filter { $0.plans(.gang(gang)) }
+            if !own.isEmpty, !own.contains(where: { $0.phase == .launching }) { stranded[gang] = own.map(\.token) }
         }
     }
 

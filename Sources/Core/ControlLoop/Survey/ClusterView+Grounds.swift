@@ -72,7 +72,8 @@ extension ClusterView {
                 grounds.rules += keys.map { self.pods[$0]?.state.stall?.isBeforeStart ?? false }
             }
         // Each of these proposals is either harmless when stale, or checked again when it is applied.
-        case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying, .postponeNotices,
+        case .confirmLaunch, .dropLaunch, .endHolds, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying,
+            .postponeNotices,
             .cleanUp:
             break
         }
@@ -146,7 +147,7 @@ extension Proposal {
         switch self {
         case .buy(let purchase, _): purchase.pods
         case .confirmLaunch(_, let pods), .evict(_, _, let pods): pods
-        case .buyReplacement, .dropLaunch, .retryUnusableOfferings, .noteIdle, .drain, .keep, .beginEmptying,
+        case .buyReplacement, .dropLaunch, .endHolds, .retryUnusableOfferings, .noteIdle, .drain, .keep, .beginEmptying,
             .cancelEmptying, .move, .postponeNotices, .answer, .moveGang, .cleanUp:
             []
         }

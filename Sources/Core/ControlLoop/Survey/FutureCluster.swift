@@ -94,6 +94,7 @@ struct FutureCluster {
 
     /// The cluster once the holds of these gangs on their bought nodes have ended. Nil if they have none.
     func endingLaunchHolds(of gangs: Set<PodGroupKey>) -> FutureCluster? {
+        guard !gangs.isEmpty else { return nil }
         var later: FutureCluster = self
         later.trial.pods.removeAll {
             $0.standIn?.cause == .newNodes && $0.standIn?.workload.gang.map(gangs.contains) == true
