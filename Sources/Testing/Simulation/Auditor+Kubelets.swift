@@ -55,7 +55,9 @@ extension Auditor {
                 self.healthCounts.evictionsForStartTimeouts += 1
                 let members = replica.view.pods.values.filter { $0.state.group == gang }
                 // The rest of a gang must follow the members that have gone.
-                let isWhole: Bool = !members.contains { $0.state.node == nil || $0.state.isTerminating }
+                let isWhole: Bool =
+                    members.count { $0.state.node != nil && !$0.state.isTerminating } >= replica.view.groups[gang]?
+                    .minMember ?? 0
                 if isWhole, !replica.hasEvicted(target.uid), !members.contains(where: { $0.state.stall != nil }) {
                     self.report("\(target.key) is evicted with its gang, which has started, at \(world.now)")
                 }

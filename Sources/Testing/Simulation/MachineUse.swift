@@ -172,7 +172,7 @@ struct MachineUse {
             return machine.bornMillis <= order.millis && isSelected(world.store.nodes[node]?.labels)
                 && !isSelected(self.firstLabels[node])
                 && self.buyers(of: machine, world).contains {
-                    $0.node == node && self.startMillis[$0.key] ?? .min > order.millis
+                    $0.node == node && $0.priority < member.priority && self.startMillis[$0.key] ?? .min > order.millis
                 }
         }
     }
