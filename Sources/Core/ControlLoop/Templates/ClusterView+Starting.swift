@@ -44,12 +44,14 @@ extension ClusterView {
                 )
             }
         }
+        let early: Set<NodeName> = Set(self.launches.earlyNodes(self.poolView).values.joined())
         for node in snapshot.nodes where node.creationSeconds > 0 {
             let until = self.startEnd(of: node)
-            guard self.now < until, until - self.configuration.joinMillis <= self.now,
+            guard self.now < until, until - self.configuration.joinMillis <= self.now || early.contains(node.name),
                 node.health.state != .unreachable,
                 !claimed.contains(node.name), let offering = self.templates.offering(of: node),
                 !self.templates.isUsable(node, offering.key, in: offering.pool)
+                    || early.contains(node.name) && isIncomplete(node, offering)
             else { continue }
             found[node.name] = (offering, StartingNode(state: node, token: nil, untilMillis: until))
         }
