@@ -222,13 +222,28 @@ struct LostMachineTests {
 
     @Test("the machines of an abandoned launch are listed soon, so that the loss of one is noticed")
     func abandonedLaunch() {
-        let claim = LaunchClaim(
-            token: "old-1", pool: "gpus", offering: CapacityWorld.spot, count: 1, sinceMillis: 999_990_000,
-            phase: .closing, version: 5)
-        var world = CapacityWorld(pods: [], pool: Self.groupPool, claims: [claim])
-        world.pass(10_000)
-        world.answerList([Self.listed("m1", token: "old-1")])
-        #expect(world.briefs == ["record old-1 1 in a closing [m1 leaving]"])
+        var world = CapacityWorld(pods: [ConsolidationTests.pod("a", 8, on: nil)], pool: Self.groupPool)
+        world.write()
+        world.launch(.unknown)
+        world.loop.use(isPaused: true, atMillis: world.nowMillis)
+        world.pass(5000)
+        world.write()
+        world.pass(5000)
+        #expect(world.briefs == ["list gpus"])
+    }
+
+    @Test("a machine that is lost after a failed deletion gets a replacement")
+    func lostAfterFailedDeletion() throws {
+        var world = CapacityWorld.bought(1, pods: [], pool: Self.groupPool)
+        world.pass(60_000)
+        world.pass(0)
+        world.apply(.nodeChanged(Self.tainted(CapacityWorld.node("m1"))))
+        world.pass(5000)
+        world.write()
+        world.answer(try #require(world.asked.first { $0.kind.brief == "delete m1" }), .unavailable)
+        world.apply(.nodeRemoved(NodeName("m1")))
+        world.answerList([Self.listed("new")])
+        #expect(world.briefs.contains { $0.hasSuffix("launched [new expected]") })
     }
 
     @Test("no replacement is expected for a machine whose node existed when it was deleted")

@@ -190,6 +190,10 @@ extension NodeLaunches {
             outbox.requestCycle()
         case .recorded, .launched, .refused, .underWay, .machines, .conflict, .rejected, .unavailable, .unknown:
             if result == .unknown { self.table[token]?.deletionDoubtedUntil = now + self.configuration.doubtMillis }
+            // The cloud may still take the machines before the next call.
+            if result == .unavailable, self.table[token]?.deletionDoubtedUntil ?? .min <= now {
+                self.table[token]?.closedFirst.subtract(machines)
+            }
             self.endCall(token, failed: true, &outbox, now)
             // Some machines may already be gone or have other names.
             self.lists.request(pool, pausingMillis: self.configuration.launchPollMillis, now)
