@@ -95,6 +95,20 @@ struct LoopReservationTests {
         #expect(Self.settle(&world) == ["place short a"])
     }
 
+    @Test("a pod whose binding is under way keeps its node against the next nominee, and is not evicted as stuck")
+    func slowBinding() {
+        var short = Self.pod("short", 8, limit: 60)
+        var world = Self.world(short, holdsAnalyses: false)
+        world.apply(.podRemoved(PodKey(namespace: "ml", name: "few"), uid: "few"))
+        #expect(Self.settle(&world) == ["place short a"])
+        world.apply(.podChanged(Self.pod("large", 8, waited: Self.patience)))
+        #expect(Self.settle(&world) == ["nominate large a"])
+        (short.mechanism, short.pinnedNode, short.isPinnedByUs, short.version) = (.scheduler, NodeName("a"), true, 50)
+        world.apply(.podChanged(short))
+        for _ in 0..<20 { world.pass(60_000) }
+        #expect(Self.settle(&world) == ["place short a"])
+    }
+
     @Test("an older pod that kube-scheduler places does not keep a gated pod from reserving")
     func foreignPod() {
         var world = Self.world(Self.pod("ordinary", 8, waited: 2 * Self.patience, by: .scheduler))
