@@ -165,9 +165,17 @@ extension Auditor {
     /// Returns a finding if buying a node would still help a pending pod, because Berth should have bought that node.
     private func unbought(_ world: ChaosWorld) -> String? {
         let cluster = world.store.observed
+        let known: ClusterSnapshot? = world.leaseHolder.flatMap { world.replicas[$0].loop.published?.snapshot }
+        // Work that has lost too many runs stays off spot. Only Berth counts those.
+        let pods: [PodState] = self.demand(in: cluster, world).map { state in
+            var pod: PodState = state
+            if let known, let index = known.podIndex(of: pod.key) {
+                pod.stopCost.lostRuns = known.pods[index].stopCost.lostRuns
+            }
+            return pod
+        }
         let snapshot = ClusterSnapshot(
-            nodes: cluster.nodes, pods: self.demand(in: cluster, world), groups: cluster.groups,
-            topology: cluster.topology)
+            nodes: cluster.nodes, pods: pods, groups: cluster.groups, topology: cluster.topology)
         // A bought node that has registered again lacks its labels, but still counts towards the pool's limits.
         let claimed: Set<MachineID> = Set(world.store.claims.values.flatMap(\.machines).map(\.id))
         let pools = world.realPools.map { pool in
