@@ -232,6 +232,19 @@ struct LostMachineTests {
         #expect(world.briefs == ["list gpus"])
     }
 
+    @Test("a refused order keeps its claim while an earlier call may still order again")
+    func refusalAfterLostReply() {
+        var world = CapacityWorld(pods: [ConsolidationTests.pod("a", 8, on: nil)])
+        world.write()
+        for answer in [PoolResult.underWay, .unknown, .refused(.noCapacity)] {
+            world.pass(2000)
+            world.launch(answer)
+        }
+        #expect(world.briefs.contains("record t-1 1 in a closing []"))
+        world.write()
+        #expect(!world.briefs.contains("forget t-1"))
+    }
+
     @Test("a machine that is lost after a failed deletion gets a replacement")
     func lostAfterFailedDeletion() throws {
         var world = CapacityWorld.bought(1, pods: [], pool: Self.groupPool)

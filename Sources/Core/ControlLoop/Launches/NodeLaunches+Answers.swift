@@ -97,6 +97,8 @@ extension NodeLaunches {
         case .underWay: return self.waitForLaunch(launch, view, &outbox)
         // The provider has already confirmed the order, so a failed status call does not end the launch.
         case .unknown where launch.isOrdered, .unavailable where launch.isOrdered:
+            // A call that arrives after the order's end would order again.
+            if case .unknown = result { launch.uncertainUntil = now + self.configuration.doubtMillis }
             return self.waitForLaunch(launch, view, &outbox)
         case .unknown, .unavailable:
             if case .unknown = result { launch.uncertainUntil = now + self.configuration.doubtMillis }
