@@ -176,13 +176,11 @@ struct Replacements: Sendable {
         _ trials: inout Trials
     ) throws(RefusedPlan) -> Move? {
         let (view, services) = (trials.view, Set(workload.pods.compactMap(\.replica?.service)))
-        func couldGetMachine(_ pod: PodState) -> Bool { counted.contains { $0.offerings.contains { $0.runs(pod) } } }
         guard services.count == workload.pods.count, trials.plan.queue.isEmpty,
-            !view.stayingPods(trials.plan.pending.filter(\.reason.isForLackOfNodes).map(\.pod)).contains(
-                where: couldGetMachine),
             let pool = counted.firstIndex(where: { $0.name == workload.bought[0].node.pool }),
             min(counted[pool].headroom, counted[pool].countWithinLimits(workload.bought[0].offering)) <= 0,
-            trials.anchorNodes(for: workload) == nil, services.allSatisfy({ view.impliedBudget(of: $0).readyCount > 1 })
+            !trials.hasRivalForMachine, trials.anchorNodes(for: workload) == nil,
+            services.allSatisfy({ view.impliedBudget(of: $0).readyCount > 1 })
         else { return nil }
         var pools = counted
         pools.remove(workload.bought[0].offering, fromPoolAt: pool)
@@ -234,6 +232,16 @@ struct Replacements: Sendable {
         let view: ClusterView
         var kept: Trial?
         lazy var anchors: Set<PodKey> = self.view.anchors
+        /// Whether a pod waits that could get a new machine. One that selects or tolerates no machine could not.
+        lazy var hasRivalForMachine: Bool = {
+            let waiting: [PendingPod] = self.plan.pending.filter(\.reason.isForLackOfNodes)
+            guard waiting.allSatisfy({ [.nodeAffinityMismatch, .untoleratedTaint].contains($0.reason) }) else {
+                return true
+            }
+            return Set(self.view.stayingPods(waiting.map(\.pod)).map(PodDemand.init)).map(\.podAlone).contains { pod in
+                self.view.templates.pools.labeled(for: [[pod]]).contains { $0.offerings.contains { $0.runs(pod) } }
+            }
+        }()
 
         /// If no offer pays beside the nodes that stay, widens the workload to all its nodes, for the offers of other zones.
         func offers(
