@@ -27,7 +27,10 @@ extension Purchasing {
     /// The gangs that a limit keeps from the nodes that they lack, with the tokens of their launches. They cannot use the
     /// machines that they have got, so the purchases for other pods may be needless.
     static func strandedGangs(by purchases: PurchasePlan, _ view: ClusterView) -> [PodGroupKey: [String]] {
-        guard !purchases.purchases.isEmpty, !view.launches.table.holdingTokens.isEmpty else { return [:] }
+        // During a back-off, a gang may only be waiting for an offering that is within the limits.
+        guard !purchases.purchases.isEmpty, !view.launches.table.holdingTokens.isEmpty,
+            view.launches.backoff.blocked(atSeconds: view.now.seconds).isEmpty
+        else { return [:] }
         let limited: [PodKey] = purchases.unserved.filter { $0.reason == .spendLimitReached || !$0.fullPools.isEmpty }
             .map(\.pod)
         let gangs: Set<PodGroupKey> = Set(view.stayingPods(limited).compactMap(view.gangs.gang))

@@ -71,9 +71,12 @@ extension ClusterView {
             if case .notStarted? = reasons.values.first {
                 grounds.rules += keys.map { self.pods[$0]?.state.stall?.isBeforeStart ?? false }
             }
+        case .endHolds(let tokens):
+            for machine in tokens.compactMap({ self.launches[$0] }).flatMap(\.claim.machines) {
+                if let node = self.cluster.nodeByMachine[machine.id] { self.addWithPods(node, to: &grounds) }
+            }
         // Each of these proposals is either harmless when stale, or checked again when it is applied.
-        case .confirmLaunch, .dropLaunch, .endHolds, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying,
-            .postponeNotices,
+        case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying, .postponeNotices,
             .cleanUp:
             break
         }
