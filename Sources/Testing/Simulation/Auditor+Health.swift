@@ -46,10 +46,6 @@ extension Auditor {
             guard case .taint(let name, let taint, true) = action.kind, taint.value.hasPrefix("fault-") else {
                 continue
             }
-            // A repair that has begun goes on if its node has died since.
-            if let node = replica.view.nodes[name], node.isDown, node.taints.contains(where: { $0.key == taint.key }) {
-                continue
-            }
             self.healthCounts.repairs += 1
             // A device plugin that fails again and again is a fault, whatever the agent says.
             if replica.loop.fault(behind: .interrupted(name))?.hasPrefix("refused pods") == true,
