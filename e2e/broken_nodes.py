@@ -4,6 +4,7 @@ import os
 import pathlib
 import re
 import subprocess
+import urllib.error
 from typing import Any
 
 from deployed_controller import NAMESPACE
@@ -32,7 +33,16 @@ class BrokenNodePlays(Story):
         self.plane.call("PATCH", f"{NODES}/{name}/status", {"status": status}, MERGE)
 
     def expect_on_page(self, path: str, words: str) -> None:
-        self.expect(f"{path} says {words}", lambda: words in self.controller.page(path))
+        def says_so():
+            try:
+                return words in self.controller.page(path)
+            except urllib.error.HTTPError as error:
+                # A new object has no page until the next analysis.
+                if error.code != 404:
+                    raise
+                return False
+
+        self.expect(f"{path} says {words}", says_so)
 
     def forget_faults(self) -> None:
         """Otherwise the large gangs of later plays would wait for the probation of repaired nodes."""
