@@ -31,8 +31,7 @@ extension Purchasing {
         guard !purchases.purchases.isEmpty, !view.launches.table.holdingTokens.isEmpty,
             view.launches.backoff.blocked(atSeconds: view.now.seconds).isEmpty
         else { return [:] }
-        let limited: [PodKey] = purchases.unserved.filter { $0.reason == .spendLimitReached || !$0.fullPools.isEmpty }
-            .map(\.pod)
+        let limited: [PodKey] = purchases.unserved.filter(\.isHeldByLimit).map(\.pod)
         let gangs: Set<PodGroupKey> = Set(view.stayingPods(limited).compactMap(view.gangs.gang))
             .subtracting(purchases.purchases.compactMap(\.group))
         let holding: [LaunchClaim] = view.launches.table.holdingTokens.compactMap { view.launches[$0]?.claim }
@@ -81,4 +80,9 @@ extension Purchasing {
         }
         return nil
     }
+}
+
+extension UnservedPod {
+    /// Whether a limit on nodes or on spending prevents a purchase for the pod.
+    var isHeldByLimit: Bool { self.reason == .spendLimitReached || !self.fullPools.isEmpty }
 }

@@ -165,7 +165,7 @@ private struct Draft {
         let moving: Set<PodKey> = anchorPods.union(drains.pods)
         let isLimited =
             purchases?.unserved.contains {
-                ($0.reason == .spendLimitReached || !$0.fullPools.isEmpty) && !moving.contains($0.pod)
+                $0.isHeldByLimit && !moving.contains($0.pod)
             } ?? false
         let spared = isDecided && !isLimited ? self.loop.purchasing.buy(spares, self.view) : []
         self.add(spared)
