@@ -5,7 +5,7 @@ import SchedulingModel
 ///
 /// 1. The pods that need another node wait for one in the `FutureCluster`, so Berth buys one if none has the capacity.
 /// 2. Once the nodes for a whole gang are ready, Berth holds them and evicts all members after their notice. Those on
-///    nodes that stay keep their places, unless only a new placement of the whole gang fits.
+///    open nodes that stay keep their places, unless only a new placement of the whole gang fits.
 /// 3. Replicas go in turns.
 ///
 /// It has no state. Keep it only for one survey.

@@ -22,7 +22,7 @@ struct NewNodeWaits: Sendable {
     func contains(_ pod: PodKey) -> Bool { self.pods[pod] != nil }
 
     /// Until a new leader's first analysis, the launch claims say who waits. Guaranteed work would otherwise take the nodes of others.
-    /// No node is late yet: a replica that does not lead also counts purchases that nobody makes.
+    /// The wait for each node begins again. Before it led, this replica also waited for nodes that nobody had ordered.
     ///
     /// - Returns: The pods that wait.
     mutating func recall(_ view: ClusterView) -> [PodKey] {
