@@ -93,6 +93,17 @@ struct LostMachineTests {
         return pool
     }
 
+    /// The loop has just asked to delete `m1`.
+    private static func deletingIdleMachine() -> CapacityWorld {
+        var world = CapacityWorld.bought(1, pods: [], pool: Self.groupPool)
+        world.pass(60_000)
+        world.pass(0)
+        world.apply(.nodeChanged(Self.tainted(CapacityWorld.node("m1"))))
+        world.pass(5000)
+        world.write()
+        return world
+    }
+
     @Test("the machine that a group creates to replace a lost one is adopted, and scaled down when it is idle")
     func successor() {
         var world = CapacityWorld.bought(1, pods: [], pool: Self.groupPool)
@@ -247,12 +258,7 @@ struct LostMachineTests {
 
     @Test("a machine that is lost after a failed deletion gets a replacement")
     func lostAfterFailedDeletion() throws {
-        var world = CapacityWorld.bought(1, pods: [], pool: Self.groupPool)
-        world.pass(60_000)
-        world.pass(0)
-        world.apply(.nodeChanged(Self.tainted(CapacityWorld.node("m1"))))
-        world.pass(5000)
-        world.write()
+        var world = Self.deletingIdleMachine()
         world.answer(try #require(world.asked.first { $0.kind.brief == "delete m1" }), .unavailable)
         world.apply(.nodeRemoved(NodeName("m1")))
         world.answerList([Self.listed("new")])
@@ -261,12 +267,7 @@ struct LostMachineTests {
 
     @Test("no replacement is expected for a machine whose node existed when it was deleted")
     func scaledDown() {
-        var world = CapacityWorld.bought(1, pods: [], pool: Self.groupPool)
-        world.pass(60_000)
-        world.pass(0)
-        world.apply(.nodeChanged(Self.tainted(CapacityWorld.node("m1"))))
-        world.pass(5000)
-        world.write()
+        var world = Self.deletingIdleMachine()
         // The node object is deleted before the provider answers.
         let deletion = world.asked.first { $0.kind.brief == "delete m1" }
         world.apply(.nodeRemoved(NodeName("m1")))
