@@ -100,6 +100,10 @@ struct ScriptedCluster: LoopWorld {
             guard var node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
             node.healthFacts.reports = line.verb == "fault" ? [HealthReport(.fault, signal: "XID", text: "XID")] : []
             self.put(node)
+        case "down":
+            guard var node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
+            node.taints.append(.notReady)
+            self.put(node)
         case "drift":
             guard var node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
             node.labels[NodeState.driftLabel] = "true"
