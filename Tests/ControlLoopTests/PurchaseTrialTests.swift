@@ -32,6 +32,18 @@ struct PurchaseTrialTests {
         #expect(world.started == ["large"])
     }
 
+    @Test("work that may not borrow does not prevent a purchase for others")
+    func refusedRival() {
+        var urgent = Self.protected(World.pod("urgent"))
+        urgent.priority = 10
+        var job = World.pod("job")
+        job.stopCost = StopCost(.checkpoints(seconds: 60))
+        let world = World(
+            [urgent, job], offerings: [World.offering(1), World.offering(8, in: "a", .spot)], maxNodes: 1,
+            guarantees: ["ml": 1])
+        #expect(world.bought == ["box-8 a spot"])
+    }
+
     @Test("the machine has the size of the pods that may start")
     func size() {
         let world = World(

@@ -96,7 +96,11 @@ public struct CapacityPlanner: Sendable {
         let snapshot: ClusterSnapshot = empty.original
         let scopes = PurchaseScopes(snapshot, start, self)
         var (available, trial, refusals, bound) = (start, empty, UnservedReasons(), 0.0)
-        trial.withheld = Set(waves.flatMap(\.pods))
+        // More nodes may let work borrow that may not now. It would take the nodes of others, and so prevent their purchase.
+        let refused: [Int] = plan.pending.filter { $0.reason == .aboveGuarantee }.compactMap {
+            snapshot.podIndex(of: $0.pod)
+        }
+        trial.withheld = Set(waves.flatMap(\.pods) + refused)
         for wave in waves {
             for (scope, part) in wave.parts(scopes, trial) {
                 if scope != .all {
