@@ -18,6 +18,9 @@ struct NewNodeWaits: Sendable {
     private(set) var deadline: Instant?
 
     private static let graceMillis: Int64 = 30_000
+    /// A replica that only previews buys nothing, so its pods could take turns for ever. The wait has to outlast the long
+    /// pauses between three of its analyses.
+    private static let previewGraceMillis: Int64 = 100_000
 
     func contains(_ pod: PodKey) -> Bool { self.pods[pod] != nil }
 
@@ -42,14 +45,17 @@ struct NewNodeWaits: Sendable {
 
     /// - Parameter resuming: The gangs that run in part or were restarted, and so reserve nodes at once.
     /// - Returns: The pods that have begun or ceased to wait.
-    mutating func note(_ decision: CapacityDecision, resuming: Set<PodGroupKey>, _ view: ClusterView) -> Set<PodKey> {
+    mutating func note(
+        _ decision: CapacityDecision, resuming: Set<PodGroupKey>, isPreview: Bool, _ view: ClusterView
+    ) -> Set<PodKey> {
         let now: Instant = view.now
         let rules: QueueRules = QueueRules(view.configuration.planner, atSeconds: view.wallSeconds)
         let policy: QueuePolicy = view.configuration.planner.queue
         let served: Set<PodKey> = Set(decision.newNodes.keys).union(decision.startingNodes.keys)
         let mayEnd: Bool = served.isEmpty && now >= self.lastGraceEnd + Self.graceMillis
         if mayEnd, !self.pods.isEmpty { self.lastGraceEnd = now }
-        var pods: [PodKey: Instant] = mayEnd ? [:] : self.pods.filter { now < $0.value + Self.graceMillis }
+        let grace: Int64 = isPreview && !served.isEmpty ? Self.previewGraceMillis : Self.graceMillis
+        var pods: [PodKey: Instant] = mayEnd ? [:] : self.pods.filter { now < $0.value + grace }
         for pod in served { pods[pod] = now }
         var lateTimes: [PodKey: Instant] = self.lateTimes.filter {
             view.pods[$0.key].map { $0.state.node == nil } ?? false

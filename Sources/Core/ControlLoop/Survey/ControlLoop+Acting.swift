@@ -14,7 +14,8 @@ extension ControlLoop {
         let view: ClusterView = self.view
         self.spreadWaits.note(capacity.tokens, view)
         let changed: Set<PodKey> = self.newNodeWaits.note(
-            capacity, resuming: Set(self.partialGangs.holds.keys).union(restarted.keys), view)
+            capacity, resuming: Set(self.partialGangs.holds.keys).union(restarted.keys), isPreview: !self.isLeader, view
+        )
         let unserved: [UnservedPod] = self.launches.certainlyUnserved(capacity.purchases?.unserved ?? [])
         let excused: [PodKey] = self.spotAvoidance.excuse(unserved, among: analysis.outcome.plan.pending)
         for pod in changed.union(admitted).union(excused) {
