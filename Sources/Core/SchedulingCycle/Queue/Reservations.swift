@@ -19,6 +19,8 @@ struct Reservations {
     private var foreignNominees: [Int]
     /// Workloads that will fit once the terminating pods are gone, and that have no reservation yet.
     private var patient: [DemandUnit.Subject] = []
+    /// The pods that are booked for those workloads since.
+    private var bookedPatients: [DemandUnit.Subject: [Int]] = [:]
     /// The pods of all workloads that have been in `patient`.
     private(set) var patientPods: [Int] = []
 
@@ -99,12 +101,28 @@ struct Reservations {
     /// Makes the reservations that pods of this priority must respect. The plan does not list them, because the next
     /// plan makes them again.
     mutating func reserve(ahead priority: Int, in state: inout SolverState) {
-        for subject in self.patient { _ = self.reserve(for: subject, evicting: [], in: &state) }
+        for subject in self.patient { self.reserve(forPatient: subject, in: &state) }
         self.patient = []
         while let pod = self.foreignNominees.last, Int(state.snapshot.pods[pod].priority) >= priority {
             self.foreignNominees.removeLast()
             self.reserve(forNominee: pod, in: &state)
         }
+    }
+
+    mutating func reserve(forPatient subject: DemandUnit.Subject, in state: inout SolverState) {
+        let booked: [Int] = self.reserve(for: subject, evicting: [], in: &state)
+        if !booked.isEmpty { self.bookedPatients[subject, default: []] += booked }
+    }
+
+    /// Undoes `reserve(forPatient:in:)`.
+    ///
+    /// - Returns: Whether the workload was booked.
+    mutating func cancelPatient(_ subject: DemandUnit.Subject, in state: inout SolverState) -> Bool {
+        guard !self.bookedPatients.isEmpty, let pods = self.bookedPatients.removeValue(forKey: subject) else {
+            return false
+        }
+        self.cancel(pods, in: &state)
+        return true
     }
 
     /// The pod's scheduler has already evicted pods to free this capacity, and would evict more. kube-scheduler keeps
