@@ -124,16 +124,7 @@ extension PlanningCycle {
     /// - Returns: Whether the unit, which does not fit now, got a reservation.
     mutating func reserveNodes(for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
         guard self.configuration.trial == nil else { return self.keepRealReservation(of: unit) }
-        guard !self.isForeign(unit), !self.mustWaitToReserve(unit) else { return false }
-        // A job whose turn was deferred may be booked already, in a way that the plan does not list.
-        let wasBooked: Bool = self.reservations.cancelPatient(unit.subject, in: &self.state)
-        if self.findReservation(for: unit, becauseOf: cause) { return true }
-        if wasBooked { self.reservations.reserve(forPatient: unit.subject, in: &self.state) }
-        return false
-    }
-
-    private mutating func findReservation(for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
-        guard !self.isAlreadySatisfied(unit) else { return false }
+        guard !self.isForeign(unit), !self.mustWaitToReserve(unit), !self.isAlreadySatisfied(unit) else { return false }
         if let found = self.search(for: unit) { return self.hold(found, for: unit, becauseOf: cause) }
         return cause != .priority && self.reserveAfterSpares(for: unit, becauseOf: cause)
     }

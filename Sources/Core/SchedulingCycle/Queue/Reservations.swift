@@ -19,7 +19,7 @@ struct Reservations {
     private var foreignNominees: [Int]
     /// Workloads that will fit once the terminating pods are gone, and that have no reservation yet.
     private var patient: [DemandUnit.Subject] = []
-    /// The pods that are booked for those workloads since.
+    /// The booked pods of the workloads that were in `patient`.
     private var bookedPatients: [DemandUnit.Subject: [Int]] = [:]
     /// The pods of all workloads that have been in `patient`.
     private(set) var patientPods: [Int] = []
@@ -101,7 +101,10 @@ struct Reservations {
     /// Makes the reservations that pods of this priority must respect. The plan does not list them, because the next
     /// plan makes them again.
     mutating func reserve(ahead priority: Int, in state: inout SolverState) {
-        for subject in self.patient { self.reserve(forPatient: subject, in: &state) }
+        for subject in self.patient {
+            let booked: [Int] = self.reserve(for: subject, evicting: [], in: &state)
+            self.bookedPatients[subject, default: []] += booked
+        }
         self.patient = []
         while let pod = self.foreignNominees.last, Int(state.snapshot.pods[pod].priority) >= priority {
             self.foreignNominees.removeLast()
@@ -109,20 +112,11 @@ struct Reservations {
         }
     }
 
-    mutating func reserve(forPatient subject: DemandUnit.Subject, in state: inout SolverState) {
-        let booked: [Int] = self.reserve(for: subject, evicting: [], in: &state)
-        if !booked.isEmpty { self.bookedPatients[subject, default: []] += booked }
-    }
-
-    /// Undoes `reserve(forPatient:in:)`.
-    ///
-    /// - Returns: Whether the workload was booked.
-    mutating func cancelPatient(_ subject: DemandUnit.Subject, in state: inout SolverState) -> Bool {
-        guard !self.bookedPatients.isEmpty, let pods = self.bookedPatients.removeValue(forKey: subject) else {
-            return false
-        }
-        self.cancel(pods, in: &state)
-        return true
+    /// Ends the unlisted reservations of these workloads. In their turn, they can then make ones that the plan lists.
+    mutating func cancel(ofPatients units: ArraySlice<DemandUnit>, in state: inout SolverState) {
+        guard !self.bookedPatients.isEmpty else { return }
+        let pods: [Int] = units.flatMap { self.bookedPatients.removeValue(forKey: $0.subject) ?? [] }
+        if !pods.isEmpty { self.cancel(pods, in: &state) }
     }
 
     /// The pod's scheduler has already evicted pods to free this capacity, and would evict more. kube-scheduler keeps
