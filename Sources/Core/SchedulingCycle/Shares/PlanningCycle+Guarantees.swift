@@ -126,9 +126,7 @@ extension PlanningCycle {
     ///
     /// A trial has those machines, and counts their pods when they start.
     func awaitedThousandths(before unit: DemandUnit, _ shares: OwnerShares) -> Int {
-        // A unit with a nomination had its share first, and may have evicted pods for it.
-        let isExempt: Bool =
-            unit.hasBoughtNode || unit.isNominated || unit.ticket.standing == .awaitsNewNode || unit.ticket.loss != nil
+        let isExempt: Bool = unit.hasBoughtNode || unit.ticket.standing == .awaitsNewNode || unit.ticket.loss != nil
         return isExempt || self.configuration.trial != nil
             ? 0 : shares.awaitedThousandthsByOwner[unit.ticket.owner] ?? 0
     }
