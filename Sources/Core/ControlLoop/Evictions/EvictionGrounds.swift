@@ -43,6 +43,7 @@ struct EvictionGrounds {
     private func stillWants(_ reason: EvictionReason, for keys: [PodKey]) -> Bool {
         if self.view.isPaused, self.view.cause(of: reason) != .reclaimedNode {
             return reason.needsNotice && self.haveLostMembers(gangsOf: keys)
+                && self.holds.areDestinationsOpen(of: keys.compactMap { self.view.pods[$0]?.state }, self.view)
         }
         let nodes = keys.map { self.view.pods[$0]?.state.node }
         switch reason {

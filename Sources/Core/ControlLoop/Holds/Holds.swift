@@ -141,6 +141,13 @@ struct Holds: Sendable {
         self.successors[Self.moved(pod, gang)]?.last { $0.pod.key == pod.key }?.node
     }
 
+    /// Whether the nodes that are kept for the successors of these pods still take pods.
+    func areDestinationsOpen(of pods: [PodState], _ view: ClusterView) -> Bool {
+        pods.compactMap { self.destination(of: $0, in: view.gangs.gang(of: $0)) }.allSatisfy {
+            view.nodes[$0]?.isClosed == false && view.interrupted.notices[$0] == nil
+        }
+    }
+
     /// The nodes to which pods are being moved.
     var destinations: [NodeName] { self.successors.flatMap { $0.cause == .moved ? $1.map(\.node) : [] } }
 

@@ -71,9 +71,7 @@ struct Moves: Sendable {
 
     /// Whether the move's purpose still holds, and the successors can still start.
     func isWanted(_ reason: EvictionReason, of pods: [PodState], _ holds: Holds, _ view: ClusterView) -> Bool {
-        let destinations: [NodeName] = pods.compactMap { holds.destination(of: $0, in: view.gangs.gang(of: $0)) }
-        guard destinations.allSatisfy({ view.nodes[$0]?.isClosed == false && view.interrupted.notices[$0] == nil })
-        else { return false }
+        guard holds.areDestinationsOpen(of: pods, view) else { return false }
         // The rest of a gang follows the members that have exited during the notice.
         if reason.vacatedNode != nil, pods.allSatisfy({ $0.group != nil }),
             Set(pods.compactMap(view.gangs.gang)).allSatisfy(view.hasLostMinimum)
@@ -83,6 +81,7 @@ struct Moves: Sendable {
         // An elastic gang may have grown during the notice, even onto the places that were kept for its successors.
         let whole: Set<PodGroupKey> = Set(pods.compactMap(view.gangs.gang)).filter(holds.awaitsMove)
         guard whole.allSatisfy({ view.holders(of: $0).isEmpty }) else { return false }
+        let destinations: [NodeName] = pods.compactMap { holds.destination(of: $0, in: view.gangs.gang(of: $0)) }
         // The successors of earlier turns use a service's quota for a moment.
         guard view.obstacle(onNodesOf: pods) == nil, view.quotasAllowSuccessors(of: pods.filter { $0.replica == nil }),
             !destinations.contains(where: view.scaleDowns.isReplaced),
