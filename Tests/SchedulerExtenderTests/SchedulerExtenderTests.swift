@@ -141,6 +141,18 @@ struct SchedulerExtenderTests {
                 == [node.rawValue])
     }
 
+    @Test("a refused pod is queued again if the next plan shows it pinned to a node, but not if it is bound")
+    func recallsPinnedPod() throws {
+        for isBound in [false, true] {
+            let extender = try Self.extender(self.nodes, [.gpu("held", count: 8, on: "a")])
+            #expect(Self.names(try Self.tree(try extender.filter(Self.args(Self.pod("p", gpus: 8), ["a"])))) == [])
+            let pod = PodState.gpu("p", count: 8, on: "a")
+            var plan = try Self.published(self.nodes, [pod])
+            plan.unbound = isBound ? [] : [pod.key]
+            #expect(extender.publish(plan, uids: [pod.key: "uid-p"]).map(\.pod.name) == (isBound ? [] : ["p"]))
+        }
+    }
+
     @Test("a member of a gang is only allowed on its planned node; one of a pending gang on none")
     func gang() throws {
         let key = PodGroupKey(namespace: "ml", name: "g")

@@ -152,6 +152,7 @@ extension ControlLoop {
             plan = PublishedPlan(
                 cycle: cycle, atMillis: time.millis, snapshot: self.kept.snapshot.whole, plan: outcome.plan,
                 verdict: outcome.verdict, decisions: [])
+            plan?.unbound = self.unboundPods(booked: self.kept.decided.bookings)
         }
         plan?.bookings = self.kept.decided.bookings
         plan?.evictionLedger = self.ledger()

@@ -51,7 +51,8 @@ extension ExtenderView {
                 if refusal.unseenCount <= Self.patience { self.refusals[uid] = refusal }
                 continue
             }
-            if self.isFactByPod[pod] { continue }
+            // A pod that is pinned to its node still needs kube-scheduler.
+            if self.isFactByPod[pod], !self.unbound.contains(refusal.pod) { continue }
             let node = self.plannedNode(of: pod) ?? self.plannedVictims(of: pod)?.node
             let isFirst =
                 node == nil || !self.isGangMember(pod) || gangs.insert(self.state.groups.topGroupByPod[pod]).inserted

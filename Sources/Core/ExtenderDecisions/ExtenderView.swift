@@ -18,6 +18,8 @@ package struct ExtenderView: Sendable {
     let nodeTable: NodeNameTable
     /// For each pod, whether it has a node by more than a plan or a booking.
     private(set) var isFactByPod: [Bool]
+    /// See `PublishedPlan.unbound`.
+    let unbound: Set<PodKey>
     var booked: Set<Int> = []
     /// Pods whose devices are no longer those in the snapshot.
     var moved: Set<Int> = []
@@ -59,6 +61,7 @@ package struct ExtenderView: Sendable {
             published.isBlind ? nil : published.evictionLedger ?? EvictionLedger(budgets: snapshot.budgets)
         self.nodeTable = NodeNameTable(snapshot.nodes.lazy.map(\.name))
         self.isFactByPod = cluster.pods.map { $0.node != nil }
+        self.unbound = published.unbound
         self.guardedNodes = NodeBitset(capacity: snapshot.nodes.count) { node in
             snapshot.nodes[node].devicePools.contains { $0.slotsPerDevice > 1 }
         }
