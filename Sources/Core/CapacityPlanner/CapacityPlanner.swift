@@ -96,7 +96,7 @@ public struct CapacityPlanner: Sendable {
         let snapshot: ClusterSnapshot = empty.original
         let scopes = PurchaseScopes(snapshot, start, self)
         var (available, trial, refusals, bound) = (start, empty, UnservedReasons(), 0.0)
-        // More nodes may let work borrow that may not now. It would take the nodes of others, and so prevent their purchase.
+        // Refused work could borrow on the new nodes. It would take them from the work for which they are bought.
         let refused: [Int] = plan.pending.filter { $0.reason == .aboveGuarantee }.compactMap {
             snapshot.podIndex(of: $0.pod)
         }

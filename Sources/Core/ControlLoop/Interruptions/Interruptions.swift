@@ -286,7 +286,7 @@ struct Interruptions: Sendable {
         // A missing signal does not count as a withdrawn notice if the node is not ready, unreachable or being scaled
         // down. During a scale-down, `NodeSignal.all` ignores Karpenter's taint.
         let isSilent = node.isDown || node.taints.contains { $0.key == Taint.scaleDown.key }
-        // Berth knows its own decision on a repair, whatever the node's state.
+        // A repair ends even on such a node, because Berth itself gives that signal.
         defer {
             if !isSilent || self.nodes.notices[node.name]?.isForRepair == true {
                 self.endWithdrawnNotice(of: node.name, signals, view)

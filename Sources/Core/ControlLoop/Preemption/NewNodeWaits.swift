@@ -18,13 +18,13 @@ struct NewNodeWaits: Sendable {
     private(set) var deadline: Instant?
 
     private static let graceMillis: Int64 = 30_000
-    /// A replica that only previews buys nothing, so its pods could take turns for ever. The wait has to outlast the long
-    /// pauses between three of its analyses.
+    /// The same for a replica that does not lead. It buys nothing, so two pods could take turns for ever. Its analyses
+    /// can be 30 s apart, and a pod must outlast the one in which the other pod has its turn.
     private static let previewGraceMillis: Int64 = 100_000
 
     func contains(_ pod: PodKey) -> Bool { self.pods[pod] != nil }
 
-    /// Until a new leader's first analysis, the launch claims say who waits. Guaranteed work would otherwise take the nodes of others.
+    /// Until a new leader's first analysis, the pods of the launch claims wait too. Guaranteed work would otherwise take the nodes of others.
     /// The wait for each node begins again. Before it led, this replica also waited for nodes that nobody had ordered.
     ///
     /// - Returns: The pods that wait.
