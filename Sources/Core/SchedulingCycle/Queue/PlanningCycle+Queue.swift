@@ -57,9 +57,9 @@ extension PlanningCycle {
             let reserving: [DemandUnit] = shares.isEmpty ? [] : all.filter { holders.contains($0.subject) }
             let owed: Set<String> = self.ownersOfGuaranteedHolds(of: reserving, shares)
             var ranks: [Int] = Array(repeating: 0, count: all.count)
-            // Services fill a guarantee before jobs do, even if they come later.
-            let isService: [Bool] = all.map(\.ticket.goesBeforeJobs)
-            for index in all.indices.filter({ isService[$0] }) + all.indices.filter({ !isService[$0] }) {
+            // Services fill a guarantee first, even if they come later. Jobs with reserved nodes follow.
+            let stages: [Int] = all.map { $0.ticket.goesBeforeJobs ? 0 : holders.contains($0.subject) ? 1 : 2 }
+            for index in (0...2).flatMap({ stage in all.indices.filter { stages[$0] == stage } }) {
                 let unit: DemandUnit = all[index]
                 let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
                 // A service that needs its team's jobs to yield cannot pass a holder that starts within the guarantee.
@@ -69,7 +69,7 @@ extension PlanningCycle {
                         && !shares.contains { $0.guarantees(size, to: owner) }
                 let model: Int? = isBehind ? nil : shares.firstIndex { self.isGuaranteed(size, for: unit.ticket, $0) }
                 if let model { shares[model].add(size, to: owner, isFirm: unit.ticket.goesBeforeJobs) }
-                ranks[index] = preempts(unit) ? 0 : model != nil ? 1 : holders.contains(unit.subject) ? 2 : 3
+                ranks[index] = preempts(unit) ? 0 : (model != nil ? 1 : 3) + (holders.contains(unit.subject) ? 0 : 1)
             }
             let turns = zip(all, ranks).sorted { $0.1 < $1.1 }.map(\.0)
             let obstacles = turns.map { unit -> ExpectedStart.Obstacle? in
