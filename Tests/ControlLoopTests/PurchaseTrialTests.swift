@@ -1,4 +1,6 @@
+import CapacityPlanner
 import ControlLoop
+import SchedulingCycle
 import SchedulingModel
 import TestSupport
 import Testing
@@ -33,15 +35,19 @@ struct PurchaseTrialTests {
     }
 
     @Test("work that may not borrow does not prevent a purchase for others")
-    func refusedRival() {
-        var urgent = Self.protected(World.pod("urgent"))
+    func refusedRival() throws {
+        var (urgent, job) = (Self.protected(World.pod("urgent")), World.pod("job"))
         urgent.priority = 10
-        var job = World.pod("job")
         job.stopCost = StopCost(.checkpoints(seconds: 60))
-        let world = World(
-            [urgent, job], offerings: [World.offering(1), World.offering(8, in: "a", .spot)], maxNodes: 1,
-            guarantees: ["ml": 1])
-        #expect(world.bought == ["box-8 a spot"])
+        var configuration = PlannerConfiguration()
+        configuration.queue.guarantees = ["ml": 1]
+        let snapshot = ClusterSnapshot(nodes: [.gpu("own", count: 1)], pods: [urgent, job])
+        let plan = try Planner(configuration: configuration).plan(snapshot, atSeconds: 1_000_000)
+        #expect(plan.pending.first { $0.pod == urgent.key }?.reason == .aboveGuarantee)
+        let pool = NodePool(name: "gpus", offerings: [World.offering()], minNodes: 0, maxNodes: 1)
+        let bought = try CapacityPlanner(configuration: configuration)
+            .plan(snapshot, leaving: plan, pools: [pool], atSeconds: 1_000_000)
+        #expect(bought.purchases.flatMap(\.pods) == [job.key])
     }
 
     @Test("the machine has the size of the pods that may start")
