@@ -264,6 +264,13 @@ struct DeviceRuleTests {
             objects: [plain(1), group("{name: ours, resourceClaimTemplateName: t}")],
             expected: ["p on d0", "q on d0"]),
         RuleRow(
+            name: "if the claim's node is too small for them, the reason is what it lacks",
+            objects: [
+                plain(1), closedNode.replacing("unschedulable: true", with: ""),
+                group("{name: ours, resourceClaimTemplateName: t}")
+                    .replacing("{name: c}", with: "{name: c, resources: {requests: {cpu: 40}}}"),
+            ], expected: ["p: InsufficientCPU", "q: InsufficientCPU"]),
+        RuleRow(
             name: "a claim that the PodGroup does not have is each pod's own",
             objects: [plain(2), group("{name: ours, resourceClaimTemplateName: other}")],
             expected: ["p on d0", "q on d1"]),

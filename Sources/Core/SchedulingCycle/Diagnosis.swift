@@ -59,7 +59,8 @@ struct Diagnosis {
     ///
     /// - Parameter others: Identical pods that were placed on each node before it was checked.
     private mutating func reason(
-        for pod: Int, _ rejections: NodeRejections, besides others: ArraySlice<Int> = []
+        for pod: Int, _ rejections: NodeRejections, besides others: ArraySlice<Int> = [],
+        ignoresAllocation: Bool = false
     ) -> Explanation {
         guard !self.snapshot.nodes.isEmpty else { return Explanation(reason: .noNodes) }
         var evidence = Evidence()
@@ -67,7 +68,7 @@ struct Diagnosis {
             if let code = ReasonFunnel.countedCode(of: answer) { evidence.nodesByReason[code, default: 0] += count }
         }
         let funnel = ReasonFunnel(rejections: rejections)
-        let (reason, candidates) = funnel.dominant()
+        let (reason, candidates) = funnel.dominant(ignoresAllocation: ignoresAllocation)
         let best = funnel.nearest(candidates, reason)
         evidence.shortfalls = self.shortfalls(
             candidates.map { rejections.answers[$0] }, best: best.map { rejections.firstNodes[$0] },
@@ -391,7 +392,14 @@ struct Diagnosis {
         defer { self.search.state.rollback(to: start) }
         for pod in pods {
             guard let candidate = self.search.state.bestNode(for: pod) else {
-                return self.reason(for: pod, self.search.state.rejectionsByNode(pod))
+                let rejections: NodeRejections = self.search.state.rejectionsByNode(pod)
+                let explanation: Explanation = self.reason(for: pod, rejections)
+                guard explanation.reason == .claimAllocatedElsewhere else { return explanation }
+                // If only this trial has allocated the claim, the gang lacks a node that is large enough.
+                let lack: Explanation = self.reason(for: pod, rejections, ignoresAllocation: true)
+                self.search.state.rollback(to: start)
+                let isAllocated: Bool = ReasonFunnel(rejections: self.search.state.rejectionsByNode(pod)).isTiedByClaim
+                return isAllocated ? explanation : lack
             }
             self.search.state.assume(pod, candidate)
         }

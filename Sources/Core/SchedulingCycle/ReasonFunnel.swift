@@ -21,9 +21,12 @@ struct ReasonFunnel {
     }
 
     /// The reason of the first stage that excludes all remaining nodes, and the answers that passed all earlier stages.
-    func dominant() -> (ReasonCode, candidates: [Int]) {
-        var candidates = Array(self.rejections.answers.indices)
-        if let holders = self.holdersOfClaim() { return (.claimAllocatedElsewhere, holders) }
+    ///
+    /// - Parameter ignoresAllocation: Whether to report what the nodes of an allocated claim lack, and not the claim.
+    func dominant(ignoresAllocation: Bool) -> (ReasonCode, candidates: [Int]) {
+        let holders: [Int]? = self.holdersOfClaim()
+        if let holders, !ignoresAllocation { return (.claimAllocatedElsewhere, holders) }
+        var candidates: [Int] = holders ?? Array(self.rejections.answers.indices)
         for stage in Stage.allCases {
             let passing = candidates.filter { answer in
                 !self.rejections.answers[answer].contains { Self.fails($0, stage) }
@@ -40,6 +43,8 @@ struct ReasonFunnel {
         guard case .insufficient? = reasons.first else { return reasons.first?.code }
         return (reasons.first { $0.isAboutDevices || $0.deviceShortage != nil } ?? reasons[0]).code
     }
+
+    var isTiedByClaim: Bool { self.holdersOfClaim() != nil }
 
     /// If some nodes cannot reach the devices of an allocated claim, returns the answers of the nodes that can, or all
     /// answers if no node can. Otherwise nil.
