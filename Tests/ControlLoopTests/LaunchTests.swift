@@ -254,6 +254,19 @@ struct LaunchTests {
         #expect(world.briefs == ["record t-1 2 in a launched [m1 expected, m2 expected]"])
     }
 
+    @Test("a new leader waits for an order that an earlier one may never have placed")
+    func orderAfterLapse() {
+        let claim = LaunchClaim(
+            token: "old", pool: "gpus", offering: CapacityWorld.spot, count: 2, group: pair[0].key,
+            sinceMillis: CapacityWorld.configuration().epochMillis - 3_600_000, version: 1)
+        var world = CapacityWorld(pods: [gated("a"), gated("b")], groups: pair, claims: [claim])
+        for _ in 0..<3 {
+            #expect(world.briefs == ["launch old 2 in a launching []"])
+            world.launch(.underWay)
+            world.pass(5000)
+        }
+    }
+
     @Test("a pool without permission is not tried again until its back-off ends")
     func denied() {
         var world = Self.world()
