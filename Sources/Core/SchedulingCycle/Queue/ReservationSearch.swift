@@ -231,7 +231,8 @@ struct ReservationSearch {
         }
         guard !self.reserved.contains(pod), !self.unit.isOwn(pod, in: state) else { return nil }
         let running = state.snapshot.pods[pod]
-        if running.isLeaving || self.rule.canEvict(running) { return (0, true) }
+        if running.isLeaving { return (0, true) }
+        if self.rule.canEvict(running), !test.isNeededByReservation(pod, in: state) { return (0, true) }
         guard test.willEnd(pod, in: state) else { return nil }
         guard let end = self.rule.limiting(running).runTime.expectedEnd(atSeconds: self.rules.now) else {
             return (self.rules.assumedSeconds(of: running), false)

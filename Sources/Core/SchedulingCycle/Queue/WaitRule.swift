@@ -58,6 +58,7 @@ struct WaitRule {
 struct EndingTest {
     private let reserved: PodBitset
     private var isBegunByGang: [Int: Bool] = [:]
+    private var hasReservedByGang: [Int: Bool] = [:]
 
     /// - Parameter reserved: The pods that are booked, but do not start yet.
     init(reserved: PodBitset) { self.reserved = reserved }
@@ -71,6 +72,16 @@ struct EndingTest {
         let isBegun: Bool = state.isBegun(top) && !self.becomesWhole(top, in: state)
         self.isBegunByGang[top] = isBegun
         return !isBegun
+    }
+
+    /// Whether the pod's gang has reserved nodes for its other members, and so counts on this one.
+    mutating func isNeededByReservation(_ pod: Int, in state: SolverState) -> Bool {
+        let top: Int = state.groups.topGroupByPod[pod]
+        guard top >= 0 else { return false }
+        if let known = self.hasReservedByGang[top] { return known }
+        let hasReserved: Bool = state.groups.pods(below: top).contains(where: self.reserved.contains)
+        self.hasReservedByGang[top] = hasReserved
+        return hasReserved
     }
 
     private func becomesWhole(_ top: Int, in state: SolverState) -> Bool {
