@@ -13,13 +13,15 @@ struct RefusalRecord {
         var divisibleCount = 0
         /// When the last refusal came, also one that did not count.
         var lastMillis: Int64 = 0
+        var lastWorldMillis: Int64 = .min
     }
 
     private var asked: [String: [ActionID: LaunchClaim]] = [:]
     private var refused: [String: [OfferingKey: Refused]] = [:]
     /// When each process was last denied a launch, by pool. That begins a back-off for all of the pool's offerings.
     private var denialMillis: [String: [String: Int64]] = [:]
-    private var tokens: Set<String> = []
+    /// When each purchase was decided, by the world's clock.
+    private var decidedMillis: [String: Int64] = [:]
     private var launchedTokens: Set<String> = []
     /// Whether the launches are orders to cluster-autoscaler.
     var takesOrders = false
@@ -58,7 +60,11 @@ struct RefusalRecord {
                 entry.count == 0 ? .min : entry.lastMillis, self.denialMillis[process]?[claim.pool] ?? .min)
             entry.lastMillis = time
             if case .refused(.denied) = result { self.denialMillis[process, default: [:]][claim.pool] = time }
-            guard claim.sinceMillis > backoffMillis else { return }
+            // The claim may have its time from the clock of an earlier leader.
+            let before: Int64 = exchange(&entry.lastWorldMillis, with: worldMillis)
+            guard claim.sinceMillis > backoffMillis,
+                entry.count == 0 || self.decidedMillis[claim.token] ?? .max > before
+            else { return }
             // An order that is repeated with fewer nodes does not lengthen the back-off.
             if entry.divisibleCount == 0 || !self.takesOrders { entry.count += 1 }
             (entry.atMillis, entry.worldMillis) = (time, worldMillis)
@@ -69,7 +75,11 @@ struct RefusalRecord {
     func refused(_ offering: OfferingKey, by process: String) -> Refused? { self.refused[process]?[offering] }
 
     /// - Returns: Whether the purchase has not been seen before.
-    mutating func isNew(_ claim: LaunchClaim) -> Bool { self.tokens.insert(claim.token).inserted }
+    mutating func isNew(_ claim: LaunchClaim, worldMillis: Int64) -> Bool {
+        guard self.decidedMillis[claim.token] == nil else { return false }
+        self.decidedMillis[claim.token] = worldMillis
+        return true
+    }
 
     mutating func forget(_ process: String) {
         self.asked[process] = nil
@@ -89,7 +99,8 @@ extension Auditor {
         for action in actions {
             self.refusals.noteAsked(action, by: process)
             guard case .record(let claim) = action.kind, claim.version == 0, claim.phase == .launching,
-                self.refusals.isNew(claim), let refused = self.refusals.refused(claim.offering, by: process)
+                self.refusals.isNew(claim, worldMillis: world.now),
+                let refused = self.refusals.refused(claim.offering, by: process)
             else { continue }
             if self.refusals.takesOrders, claim.count < refused.divisibleCount { continue }
             let (first, longest) = ChaosWorld.backoffSeconds
