@@ -207,6 +207,15 @@ struct LoopPreemptionTests {
         #expect(actions.briefs.isEmpty)
     }
 
+    @Test("nor are they if kube-scheduler binds the preemptor just before the eviction is repeated")
+    func boundElsewhere() throws {
+        var (loop, actions) = Self.leader([Self.pod("old", bound: "n1"), Self.pod("new", priority: 1)])
+        let eviction = try #require(actions.first { if case .evict = $0.kind { true } else { false } })
+        _ = loop.drive(.finished(eviction.id, .unavailable), atMillis: 5)
+        actions = loop.drive(.podChanged(Self.pod("new", priority: 1, bound: "n2", version: 5)), atMillis: 5000)
+        #expect(actions.briefs.isEmpty)
+    }
+
     @Test("with preemption disabled no pod is evicted, and the pod of higher priority reserves the node")
     func off() {
         var configuration = ControlLoopConfiguration.releasingAtOnce

@@ -57,7 +57,7 @@ struct EvictionGrounds {
                 && self.sparesGuarantees(evicting: self.victims(keys, of: reason), for: [holder])
         case .overran(let holder): return self.awaitsVictims(holder)
         case .aboveGuarantee(let holder):
-            return self.holds.nominations[holder] != nil
+            return self.isNominated(holder)
                 && self.areBorrowers(self.victims(keys, of: reason), for: .takeBack)
         case .leavesSpot, .moved, .consolidated, .replaced:
             return self.moves.isWanted(reason, of: keys.compactMap { self.view.pods[$0]?.state }, self.holds, self.view)
@@ -73,9 +73,14 @@ struct EvictionGrounds {
         }
     }
 
+    /// A nomination stays until the next cycle, even if kube-scheduler has bound the pod since.
+    private func isNominated(_ holder: PodKey) -> Bool {
+        self.holds.nominations[holder] != nil && self.view.pods[holder]?.state.node == nil
+    }
+
     private func awaitsVictims(_ holder: PodKey) -> Bool {
         // Berth does not keep the nominations of single pods that kube-scheduler places.
-        self.holds.nominations[holder] != nil
+        self.isNominated(holder)
             || self.view.pods[holder].map {
                 $0.mechanism == .scheduler && $0.state.group == nil && self.view.place(of: $0) == nil
             } == true
