@@ -137,6 +137,30 @@ struct RealNodeTests {
         #expect(Self.purchases(world) == [])
     }
 
+    @Test("that port stays taken while the node of a deleted machine remains without its pods")
+    func portOfDeletedMachine() {
+        var world = Self.withUnknownAgent(port: 9400)
+        world.pass(700_000)
+        world.apply(.podRemoved(Self.pod().state.key, uid: "a"))
+        world.pass(60_000)
+        world.answer(world.asked[0], .succeeded)
+        world.apply(
+            .nodeChanged(
+                Self.node(taints: [.scaleDown]) {
+                    $0.labels[NodePool.label] = "gpus"
+                    $0.labels["node.kubernetes.io/instance-type"] = CapacityWorld.spot.instanceType
+                    $0.creationSeconds = 1_000_010
+                }))
+        world.pass(5000)
+        world.write()
+        #expect(world.briefs == ["delete m1"])
+        world.answer(world.asked[0], .succeeded)
+        var pod = Self.pod("b")
+        pod.state.constraints.hostPorts = [HostPort(port: 9400)]
+        world.apply([.podRemoved(Self.agent.key, uid: "agent"), .podChanged(pod)])
+        #expect(Self.purchases(world) == [])
+    }
+
     @Test("a label that nodes of the pool never get is not expected again while the next node starts")
     func missingLabel() {
         var pool = CapacityWorld.pool()

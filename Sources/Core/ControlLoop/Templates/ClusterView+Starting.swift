@@ -146,6 +146,8 @@ extension ClusterView {
             like.sinceMillis = node.creationSeconds.multipliedSaturated(by: 1000)
             seen.append(like)
         }
+        // The node of a deleted machine may stay for a while, without the pods of its DaemonSets.
+        seen.removeAll { $0.node.machine.map(self.launches.tombstones.isGone) ?? false }
         guard !seen.isEmpty else { return [] }
         let owned = Self.owned(on: Set(seen.map(\.node.name)), snapshot)
         let selected = Self.selectedLabels(on: Set(seen.map(\.node.name)), snapshot)
