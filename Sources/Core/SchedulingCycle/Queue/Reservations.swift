@@ -20,7 +20,7 @@ struct Reservations {
     /// Workloads that will fit once the terminating pods are gone, and that have no reservation yet.
     private var patient: [DemandUnit.Subject] = []
     /// The booked pods of the workloads that were in `patient`.
-    private var bookedPatients: [DemandUnit.Subject: [Int]] = [:]
+    private var bookedPatients: [(subject: DemandUnit.Subject, pods: [Int])] = []
     /// The pods of all workloads that have been in `patient`.
     private(set) var patientPods: [Int] = []
 
@@ -101,11 +101,7 @@ struct Reservations {
     /// Makes the reservations that pods of this priority must respect. The plan does not list them, because the next
     /// plan makes them again.
     mutating func reserve(ahead priority: Int, in state: inout SolverState) {
-        for subject in self.patient {
-            let booked: [Int] = self.reserve(for: subject, evicting: [], in: &state)
-            self.bookedPatients[subject, default: []] += booked
-        }
-        self.patient = []
+        self.reserve(forPatients: exchange(&self.patient, with: []), in: &state)
         while let pod = self.foreignNominees.last, Int(state.snapshot.pods[pod].priority) >= priority {
             self.foreignNominees.removeLast()
             self.reserve(forNominee: pod, in: &state)
@@ -113,10 +109,23 @@ struct Reservations {
     }
 
     /// Ends the unlisted reservations of these workloads. In their turn, they can then make ones that the plan lists.
-    mutating func cancel(ofPatients units: ArraySlice<DemandUnit>, in state: inout SolverState) {
-        guard !self.bookedPatients.isEmpty else { return }
-        let pods: [Int] = units.flatMap { self.bookedPatients.removeValue(forKey: $0.subject) ?? [] }
-        if !pods.isEmpty { self.cancel(pods, in: &state) }
+    ///
+    /// - Returns: Those that had one. Pass them to `reserve(forPatients:in:)` after their turn.
+    mutating func cancel(ofPatients units: ArraySlice<DemandUnit>, in state: inout SolverState) -> [DemandUnit.Subject]
+    {
+        guard !self.bookedPatients.isEmpty else { return [] }
+        let own: Set<Int> = Set(units.flatMap(\.pods))
+        let ended = self.bookedPatients.filter { !own.isDisjoint(with: $0.pods) }
+        self.bookedPatients.removeAll { !own.isDisjoint(with: $0.pods) }
+        if !ended.isEmpty { self.cancel(ended.flatMap(\.pods), in: &state) }
+        return ended.map(\.subject)
+    }
+
+    /// Makes unlisted reservations for those of these workloads that have neither a node nor a reservation.
+    mutating func reserve(forPatients subjects: [DemandUnit.Subject], in state: inout SolverState) {
+        for subject in subjects {
+            self.bookedPatients.append((subject, self.reserve(for: subject, evicting: [], in: &state)))
+        }
     }
 
     /// The pod's scheduler has already evicted pods to free this capacity, and would evict more. kube-scheduler keeps
