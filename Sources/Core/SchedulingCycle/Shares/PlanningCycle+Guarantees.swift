@@ -127,8 +127,11 @@ extension PlanningCycle {
     /// A trial has those machines, and counts their pods when they start.
     func awaitedThousandths(before unit: DemandUnit, _ shares: OwnerShares) -> Int {
         let isExempt: Bool = unit.hasBoughtNode || unit.ticket.standing == .awaitsNewNode || unit.ticket.loss != nil
-        return isExempt || self.configuration.trial != nil
-            ? 0 : shares.awaitedThousandthsByOwner[unit.ticket.owner] ?? 0
+        guard !isExempt, self.configuration.trial == nil,
+            let awaited = shares.awaitedThousandthsByOwner[unit.ticket.owner]
+        else { return 0 }
+        // Work that may not borrow is only nominated within its share. It had that first, and may have victims.
+        return unit.isNominated && self.obstacleToRecall(of: unit, [:]) != nil ? 0 : awaited
     }
 
     /// The nodes that a job may take ahead of the order: its own, and those that its team's earlier work has not reserved.
