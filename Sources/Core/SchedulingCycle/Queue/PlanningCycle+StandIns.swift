@@ -122,7 +122,9 @@ extension PlanningCycle {
                 let pod = self.snapshot.pods[index]
                 if pod.isLeaving { return (0, index) }
                 guard !reserved.contains(index), self.workload(of: index) != standIn.workload else { return nil }
-                if rule.canEvict(pod) { return (pod.deviceCount > 0 ? 1 : 3, index) }
+                if rule.canEvict(pod), !test.isNeededByReservation(index, in: self.state) {
+                    return (pod.deviceCount > 0 ? 1 : 3, index)
+                }
                 // Only these are worth the wait for a running pod.
                 guard standIn.cause == .spare || standIn.cause == .requeued, test.willEnd(index, in: self.state) else {
                     return nil
