@@ -148,7 +148,8 @@ extension NodeLaunches {
         launch.tries = 1
         launch.call = RetryState(retryMillis: now + self.configuration.launchPollMillis)
         let wait = view.templates.pool(named: launch.claim.pool)?.launchWaitSeconds ?? 0
-        let deadline = max(self.joinDeadline(launch), self.since(launch) + wait * 1000)
+        // An earlier leader may have recorded the launch, and stopped before it placed the order.
+        let deadline = max(launch.seenMillis + self.configuration.joinMillis, self.since(launch) + wait * 1000)
         if now >= deadline + self.configuration.doubtMillis {
             launch.claim.phase = .closing
             launch.uncertainUntil = now + self.configuration.doubtMillis

@@ -106,11 +106,9 @@ extension NodeLaunches {
     // MARK: Time
 
     /// When the machines were launched, by this process's clock. The clock of an earlier process that wrote the claim
-    /// may be ahead. A launch without an answer counts from when this leader saw it, because an earlier one may have
-    /// stopped before it placed the order.
+    /// may be ahead.
     func since(_ launch: Launch) -> Instant {
-        if launch.claim.phase == .launching { return launch.seenMillis }
-        return min(self.configuration.instant(at: WallTime(millis: launch.claim.sinceMillis)), launch.seenMillis)
+        min(self.configuration.instant(at: WallTime(millis: launch.claim.sinceMillis)), launch.seenMillis)
     }
 
     /// When Berth stops waiting for the launch's machines to become usable nodes.
