@@ -141,11 +141,14 @@ struct Holds: Sendable {
         self.successors[Self.moved(pod, gang)]?.last { $0.pod.key == pod.key }?.node
     }
 
-    /// Whether the nodes that are kept for the successors of these pods still take pods.
+    /// Whether the nodes that are kept for the successors of these pods, and of all members of their gangs, take pods.
     func areDestinationsOpen(of pods: [PodState], _ view: ClusterView) -> Bool {
-        pods.compactMap { self.destination(of: $0, in: view.gangs.gang(of: $0)) }.allSatisfy {
-            view.nodes[$0]?.isClosed == false && view.interrupted.notices[$0] == nil
+        let nodes: [NodeName] = Dictionary(grouping: pods, by: view.gangs.gang).flatMap { gang, own in
+            gang == nil
+                ? own.compactMap { self.destination(of: $0, in: nil) }
+                : self.successors[Self.moved(own[0], gang), default: []].map(\.node)
         }
+        return nodes.allSatisfy { view.nodes[$0]?.isClosed == false && view.interrupted.notices[$0] == nil }
     }
 
     /// The nodes to which pods are being moved.
