@@ -22,6 +22,8 @@ struct RefusalRecord {
     private var denialMillis: [String: [String: Int64]] = [:]
     /// When each purchase was decided, by the world's clock.
     private var decidedMillis: [String: Int64] = [:]
+    /// When a process first heard that each launch was refused, by the world's clock.
+    private(set) var refusedMillis: [String: Int64] = [:]
     private var launchedTokens: Set<String> = []
     /// Whether the launches are orders to cluster-autoscaler.
     var takesOrders = false
@@ -42,6 +44,7 @@ struct RefusalRecord {
         _ id: ActionID, _ result: PoolResult, by process: String, atMillis time: Int64, worldMillis: Int64
     ) {
         guard let claim = self.asked[process]?.removeValue(forKey: id) else { return }
+        if case .refused = result { self.refusedMillis[claim.token] = self.refusedMillis[claim.token] ?? worldMillis }
         // Smaller launches may follow the refusal of a gang at once.
         let isForGang =
             claim.offering.capacityType == .spot && claim.minCount > 1

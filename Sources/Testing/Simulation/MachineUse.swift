@@ -37,8 +37,6 @@ struct MachineUse {
     private var denialMillis: [PodKey: Int64] = [:]
     private var faultyNodes: Set<NodeName> = []
     private var recoveryMillis: [NodeName: Int64] = [:]
-    /// When each launch was given up without a machine, by token.
-    private var abandonedMillis: [String: Int64] = [:]
 
     /// How far a watch may lag.
     private static let lagMillis: Int64 = 5000
@@ -78,9 +76,6 @@ struct MachineUse {
             } else if self.faultyNodes.remove(node.name) != nil {
                 self.recoveryMillis[node.name] = now
             }
-        }
-        if case .claim(let claim) = change, claim.phase == .closing, claim.machines.isEmpty {
-            self.abandonedMillis[claim.token] = self.abandonedMillis[claim.token] ?? now
         }
         if case .podGone(let key, _) = change { (self.lastPodEndMillis, self.nominations[key]) = (now, nil) }
         guard case .pod(let pod) = change, !pod.state.isDaemonOrStaticPod else { return }
@@ -217,7 +212,7 @@ struct MachineUse {
             !order.isReplacementOrSpare
         else { return nil }
         // A call that had timed out has brought the machine after the cloud refused the launch.
-        if machine.bornMillis > self.abandonedMillis[machine.token] ?? .max { return nil }
+        if machine.bornMillis > world.auditor.refusals.refusedMillis[machine.token] ?? .max { return nil }
         let keepsNodes: Bool = world.cloud.pools.contains { $0.name == machine.pool && $0.minNodes + $0.warmNodes > 0 }
         let hadFault: Bool =
             self.lastFaultMillis >= order.millis - Self.faultMillis || world.nodesFallShort || world.hasDaemonSets
