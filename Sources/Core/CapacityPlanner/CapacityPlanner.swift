@@ -96,7 +96,7 @@ public struct CapacityPlanner: Sendable {
         let snapshot: ClusterSnapshot = empty.original
         let scopes = PurchaseScopes(snapshot, start, self)
         var (available, trial, refusals, bound) = (start, empty, UnservedReasons(), 0.0)
-        // Refused work could borrow on the new nodes. It would take them from the work for which they are bought.
+        // Work that is above its guarantee could borrow the new nodes, and take them from the work that they are for.
         let refused: [Int] = plan.pending.filter { $0.reason == .aboveGuarantee }.compactMap {
             snapshot.podIndex(of: $0.pod)
         }

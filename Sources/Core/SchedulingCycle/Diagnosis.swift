@@ -395,7 +395,7 @@ struct Diagnosis {
                 let rejections: NodeRejections = self.search.state.rejectionsByNode(pod)
                 let explanation: Explanation = self.reason(for: pod, rejections)
                 guard explanation.reason == .claimAllocatedElsewhere else { return explanation }
-                // If only this trial has allocated the claim, the gang lacks a node that is large enough.
+                // If only this trial has allocated the claim, the reason is what the claim's node lacks.
                 let lack: Explanation = self.reason(for: pod, rejections, ignoresAllocation: true)
                 self.search.state.rollback(to: start)
                 let isAllocated: Bool = ReasonFunnel(rejections: self.search.state.rejectionsByNode(pod)).isTiedByClaim

@@ -18,7 +18,7 @@ struct NewNodeWaits: Sendable {
     private(set) var deadline: Instant?
 
     private static let graceMillis: Int64 = 30_000
-    /// The same for a replica that does not lead. It buys nothing, so two pods could take turns for ever. Its analyses
+    /// `graceMillis` for a replica that does not lead. It buys nothing, so two pods could take turns for ever. Its analyses
     /// can be 30 s apart, and a pod must outlast the one in which the other pod has its turn.
     private static let previewGraceMillis: Int64 = 100_000
 

@@ -52,7 +52,7 @@ extension PlanningCycle {
             }
             let order = self.order(of: units)
             let all = order.turns(self.rules.policy.order == .size ? nil : self.shares(for: order.owed + order.others))
-            // Capacity that this plan has reserved comes before the turn of any workload that has none.
+            // Preemptors come first, then guaranteed work, then the rest. In each part, holders of reservations lead.
             var shares: [OwnerShares] = self.rules.policy.guarantees.isEmpty ? [] : self.sharesWithPlacedPods()
             let reserving: [DemandUnit] = shares.isEmpty ? [] : all.filter { holders.contains($0.subject) }
             let owed: Set<String> = self.ownersOfGuaranteedHolds(of: reserving, shares)

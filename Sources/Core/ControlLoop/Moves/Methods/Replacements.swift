@@ -232,7 +232,7 @@ struct Replacements: Sendable {
         let view: ClusterView
         var kept: Trial?
         lazy var anchors: Set<PodKey> = self.view.anchors
-        /// Whether a pod waits for lack of nodes, other than one that selects or tolerates no machine.
+        /// Whether a waiting pod could run on a new machine, judged only by selectors and taints.
         lazy var hasRivalForMachine: Bool = {
             let waiting: [PendingPod] = self.plan.pending.filter(\.reason.isForLackOfNodes)
             guard waiting.allSatisfy({ [.nodeAffinityMismatch, .untoleratedTaint].contains($0.reason) }) else {
