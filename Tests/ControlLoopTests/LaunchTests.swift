@@ -267,6 +267,23 @@ struct LaunchTests {
         }
     }
 
+    @Test("a machine that registers after it was given up is deleted only when no binding can be in progress")
+    func lateRegistration() {
+        let claim = LaunchClaim(
+            token: "old", pool: "gpus", offering: CapacityWorld.spot, count: 1, sinceMillis: 0, phase: .launched,
+            machines: [.init(id: MachineID("m1"), phase: .leaving)], version: 1)
+        var world = CapacityWorld(
+            nodes: [CapacityWorld.node("m1")], pods: [], claims: [claim],
+            machines: [ListedMachine(id: MachineID("m1"), offering: CapacityWorld.spot, token: "old")])
+        #expect(world.briefs == ["taint m1 berth.dev/giving-back"])
+        world.answer(world.asked[0], .succeeded)
+        world.apply(.nodeChanged(CapacityWorld.node("m1", taints: [.scaleDown])))
+        world.pass(4999)
+        #expect(world.briefs.isEmpty)
+        world.pass(1)
+        #expect(world.briefs == ["delete m1"])
+    }
+
     @Test("a pool without permission is not tried again until its back-off ends")
     func denied() {
         var world = Self.world()

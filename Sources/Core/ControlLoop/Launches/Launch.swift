@@ -38,6 +38,9 @@ struct Launch: Equatable {
     var machineSeen: [MachineID: Instant] = [:]
     /// Machines whose node no longer exists, and since when.
     var missingSince: [MachineID: Instant] = [:]
+    /// Leaving machines whose nodes were still open, and when no binding to each can be in progress any more. That time
+    /// is `.max` until the node's taint is seen.
+    var settleEnds: [MachineID: Instant] = [:]
     /// Machines whose interruption was announced long in advance. Losing them does not mean that spot capacity is
     /// short.
     var retiring: Set<MachineID> = []

@@ -34,6 +34,7 @@ extension NodeLaunches {
                     self.requestList(of: launch.claim.pool, now)
                 }
             }
+            self.watchLeaving(&launch, view)
             if launch != self.table[token] {
                 self.table[token] = launch
                 outbox.requestCycle()
@@ -64,6 +65,20 @@ extension NodeLaunches {
         for offering in self.unusable.takeOutdated(by: revisions) {
             self.backoff[offering.pool].launchSucceeded(offering.key)
             self.backoff[offering.pool].machineJoined(offering.key)
+        }
+    }
+
+    /// A machine that was given up may still register, and get a pod before its node is tainted.
+    private func watchLeaving(_ launch: inout Launch, _ view: PoolView) {
+        for machine in launch.claim.machines(.leaving) {
+            guard let node = view.cluster.node(of: machine) else { continue }
+            if !node.taints.contains(where: {
+                $0.isHard && [Taint.scaleDown.key, Taint.interruptionKey].contains($0.key)
+            }) {
+                launch.settleEnds[machine] = .max
+            } else if launch.settleEnds[machine] == .max {
+                launch.settleEnds[machine] = view.now + self.configuration.settleMillis
+            }
         }
     }
 

@@ -137,6 +137,7 @@ extension NodeLaunches {
                 deadlines += [self.joinDeadline(launch), self.nextLook(at: launch)]
             }
             if launch.awaitsSuccessors { deadlines += [launch.successors?.nextMillis].compactMap(\.self) }
+            deadlines += launch.settleEnds.values.filter { $0 < .max }
             deadlines += launch.missingSince.values.map { $0 + self.configuration.joinMillis }
         }
         return deadlines

@@ -12,7 +12,9 @@ extension ClusterView {
             guard let node = self.cluster.node(of: machine) else {
                 return self.isBlind ? nil : MachineDeletion(machine: machine, node: nil, proof: .unregistered)
             }
-            guard node.taints.contains(where: { $0.key == Taint.scaleDown.key }) else { return nil }
+            guard node.taints.contains(where: { $0.key == Taint.scaleDown.key }),
+                self.now >= self.launches[claim.token]?.settleEnds[machine] ?? .min
+            else { return nil }
             return self.proofForDeleting(node).map { MachineDeletion(machine: machine, node: node.name, proof: $0) }
         }
     }
