@@ -125,6 +125,30 @@ struct RealNodeTests {
         }
     }
 
+    @Test("that port is also learned from a node that registered before its launch was answered")
+    func portOfEarlyNode() {
+        var world = CapacityWorld(pods: [Self.pod()])
+        world.write()
+        world.launch(.underWay)
+        world.pass(10_000)
+        let node = Self.node {
+            $0.labels[NodePool.label] = "gpus"
+            $0.labels["node.kubernetes.io/instance-type"] = CapacityWorld.spot.instanceType
+            $0.labels["karpenter.sh/capacity-type"] = "spot"
+            $0.creationSeconds = 1_000_012
+        }
+        world.apply(.nodeChanged(node))
+        world.launch(.launched([MachineID("m1")]))
+        world.write()
+        var agent = ObservedPod(state: Self.agent, uid: "agent", version: 1, mechanism: .scheduler)
+        agent.state.schedulingPhase = .bound(node.name)
+        agent.state.constraints.hostPorts = [HostPort(port: 9400)]
+        var pod = Self.pod("b")
+        pod.state.constraints.hostPorts = agent.state.constraints.hostPorts
+        world.apply([.podChanged(agent), .podChanged(pod)])
+        #expect(Self.purchases(world) == [])
+    }
+
     @Test("that port stays taken while the DaemonSet's pod is replaced")
     func portOfReplacedDaemon() {
         var pool = CapacityWorld.pool()

@@ -34,7 +34,11 @@ struct SeenNode: Hashable {
     /// Returns the newer of two nodes. For the same node, keeps the values from the end of its start-up, because other
     /// clients may change a running node. Only its DaemonSet and static pods and `passingLabels` are updated.
     func updated(by other: SeenNode) -> SeenNode {
-        guard self.node.name == other.node.name, self.sinceMillis == other.sinceMillis else {
+        // A node that registers before its launch is answered gets another `sinceMillis` from its claim.
+        let isSameAge: Bool =
+            self.sinceMillis == other.sinceMillis
+            || self.node.creationSeconds > 0 && self.node.creationSeconds == other.node.creationSeconds
+        guard self.node.name == other.node.name, isSameAge else {
             return other.isOlder(than: self) ? self : other.awaitingAgents(of: self)
         }
         var updated = self.isSettled ? self : other.awaitingAgents(of: self)
