@@ -58,6 +58,17 @@ struct NodeLaunchesTests {
         #expect(self.launches["t-1"]?.claim.phase == .closing)
     }
 
+    @Test("a claim that arrives just before its next write is rejected is closed too")
+    mutating func claimBeforeRejection() throws {
+        let claim = try self.buyTwo()
+        _ = self.step()
+        var written = claim
+        written.version = 7
+        self.launches.claimChanged(written, Self.view(), &self.outbox)
+        self.launches.recorded(claim, .rejected("forbidden"), &self.outbox, 0)
+        #expect(self.launches["t-1"]?.claim.phase == .closing)
+    }
+
     @Test("a machine without a claim counts for its pool at once, and gets a claim from a list a minute later")
     mutating func orphan() {
         let list = PoolResult.machines([.init(id: self.machine, offering: CapacityWorld.spot, token: "old")])

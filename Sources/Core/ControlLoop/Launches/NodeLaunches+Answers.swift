@@ -30,9 +30,11 @@ extension NodeLaunches {
         case .rejected where claim.version == 0 && launch.tries == 0 && launch.claim.phase == .launching:
             // Without a written claim nothing is bought. Once machines are bought, Berth keeps the launch even if the
             // claim cannot be written.
-            self.drop(claim.token, now)
             self.backoff[claim.pool].launchFailed(claim.offering, atSeconds: now.seconds)
-            return outbox.requestCycle()
+            outbox.requestCycle()
+            guard launch.claim.version > 0 else { return self.drop(claim.token, now) }
+            // The watch has shown meanwhile that an earlier write arrived late. That claim must be removed.
+            self.table[claim.token]?.claim.phase = .closing
         case .notFound:
             // The claim was removed by something else; the watch will show that.
             launch.claim.version = 0
