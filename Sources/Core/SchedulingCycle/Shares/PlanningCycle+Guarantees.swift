@@ -130,7 +130,7 @@ extension PlanningCycle {
         guard !isExempt, self.configuration.trial == nil,
             let awaited = shares.awaitedThousandthsByOwner[unit.ticket.owner]
         else { return 0 }
-        // Work that may not borrow is only nominated within its share. It had that first, and may have victims.
+        // Nominated work that Berth could not stop keeps its share. It had that first, and may have victims.
         return unit.isNominated && self.obstacleToRecall(of: unit, [:]) != nil ? 0 : awaited
     }
 

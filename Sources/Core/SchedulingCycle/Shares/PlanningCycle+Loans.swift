@@ -164,8 +164,9 @@ extension PlanningCycle {
                 // The unit had its share when its nodes were bought. Replicas that have started since are the borrowers.
                 if unit.hasBoughtNode { needed -= self.thousandths(of: replicas, startedSince: unit) }
             }
-            // The awaited pods may be in `shares` already.
-            let awaited: Int = self.awaitedThousandths(before: unit, before) - counted[owner, default: 0]
+            // The awaited pods may be in `shares` already. A nominated unit had its share first, and may have victims.
+            let awaited: Int =
+                unit.isNominated ? 0 : self.awaitedThousandths(before: unit, before) - counted[owner, default: 0]
             guard
                 total > 0 && shares.unguaranteed(of: total) == total
                     || shares.spares(needed + max(0, awaited), for: owner, of: total)
