@@ -141,12 +141,13 @@ struct Holds: Sendable {
         self.successors[Self.moved(pod, gang)]?.last { $0.pod.key == pod.key }?.node
     }
 
-    /// Whether the nodes that are kept for the successors of these pods, and of all members of their gangs, take pods.
+    /// Whether the nodes that are kept for the successors of these pods take pods. A gang that has lost its minimum also
+    /// needs those for the members that have gone.
     func areDestinationsOpen(of pods: [PodState], _ view: ClusterView) -> Bool {
         let nodes: [NodeName] = Dictionary(grouping: pods, by: view.gangs.gang).flatMap { gang, own in
-            gang == nil
-                ? own.compactMap { self.destination(of: $0, in: nil) }
-                : self.successors[Self.moved(own[0], gang), default: []].map(\.node)
+            gang.map(view.hasLostMinimum) == true
+                ? self.successors[Self.moved(own[0], gang), default: []].map(\.node)
+                : own.compactMap { self.destination(of: $0, in: gang) }
         }
         return nodes.allSatisfy { view.nodes[$0]?.isClosed == false && view.interrupted.notices[$0] == nil }
     }
