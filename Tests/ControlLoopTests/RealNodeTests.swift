@@ -149,6 +149,36 @@ struct RealNodeTests {
         #expect(Self.purchases(world) == [])
     }
 
+    @Test("the early node does not stay the newest beside a later node of its launch")
+    func earlyNodeOfSeveral() {
+        var world = CapacityWorld(pods: [Self.pod("a"), Self.pod("b")])
+        world.write()
+        world.launch(.underWay)
+        world.pass(10_000)
+        let nodes = ["m1", "m2"].map { name in
+            Self.node(name) {
+                $0.labels[NodePool.label] = "gpus"
+                $0.labels["node.kubernetes.io/instance-type"] = CapacityWorld.spot.instanceType
+                $0.labels["karpenter.sh/capacity-type"] = "spot"
+                $0.creationSeconds = name == "m1" ? 1_000_013 : 1_000_012
+            }
+        }
+        world.apply(nodes.map(Event.nodeChanged))
+        world.launch(.launched([MachineID("m1"), MachineID("m2")]))
+        world.write()
+        let agents: [Event] = nodes.map { node in
+            var agent = ObservedPod(state: Self.agent, uid: node.name.rawValue, version: 1, mechanism: .scheduler)
+            agent.state.key = PodKey(namespace: "ml", name: "agent-\(node.name.rawValue)")
+            agent.state.schedulingPhase = .bound(node.name)
+            agent.state.constraints.hostPorts = [HostPort(port: 9400)]
+            return .podChanged(agent)
+        }
+        var pod = Self.pod("c")
+        pod.state.constraints.hostPorts = [HostPort(port: 9400)]
+        world.apply(agents + [.podChanged(pod)])
+        #expect(Self.purchases(world) == [])
+    }
+
     @Test("that port stays taken while the DaemonSet's pod is replaced")
     func portOfReplacedDaemon() {
         var pool = CapacityWorld.pool()

@@ -56,13 +56,14 @@ struct PoolTemplates: Sendable {
         // What an incomplete node lacks, such as the labels of its GPUs, is still expected on the next one.
         for index in nodes.indices where !self.learnDevices(from: nodes[index]) { nodes[index].isSettled = false }
         var newest: [SeenNode.Kind: SeenNode] = [:]
+        var (seen, settled) = (self.seen, self.settled)
         for node in nodes {
             newest[node.kind] = newest[node.kind]?.updated(by: node) ?? node
+            seen[node.kind]?.correctAge(by: node)
+            settled[node.kind]?.correctAge(by: node)
         }
-        let seen = self.seen.merging(newest) { $0.updated(by: $1) }
-        let settled = nodes.filter(\.isSettled).reduce(into: self.settled) { known, node in
-            known[node.kind] = known[node.kind]?.updated(by: node) ?? node
-        }
+        seen.merge(newest) { $0.updated(by: $1) }
+        for node in nodes where node.isSettled { settled[node.kind] = settled[node.kind]?.updated(by: node) ?? node }
         guard seen != self.seen || settled != self.settled || devices != self.devices else {
             return self.studied = present
         }

@@ -34,11 +34,7 @@ struct SeenNode: Hashable {
     /// Returns the newer of two nodes. For the same node, keeps the values from the end of its start-up, because other
     /// clients may change a running node. Only its DaemonSet and static pods and `passingLabels` are updated.
     func updated(by other: SeenNode) -> SeenNode {
-        // A node that registers before its launch is answered gets another `sinceMillis` from its claim.
-        let isSameAge: Bool =
-            self.sinceMillis == other.sinceMillis
-            || self.node.creationSeconds > 0 && self.node.creationSeconds == other.node.creationSeconds
-        guard self.node.name == other.node.name, isSameAge else {
+        guard self.node.name == other.node.name, self.sinceMillis == other.sinceMillis else {
             return other.isOlder(than: self) ? self : other.awaitingAgents(of: self)
         }
         var updated = self.isSettled ? self : other.awaitingAgents(of: self)
@@ -60,6 +56,15 @@ struct SeenNode: Hashable {
             node.node.labels[key] = value
         }
         return node
+    }
+
+    /// Takes the age of `other` if that is the same node. One that registers before its launch is answered gets another
+    /// age from its claim.
+    mutating func correctAge(by other: SeenNode) {
+        guard self.node.name == other.node.name, self.node.creationSeconds > 0,
+            self.node.creationSeconds == other.node.creationSeconds
+        else { return }
+        self.sinceMillis = other.sinceMillis
     }
 
     func isOlder(than other: SeenNode) -> Bool {
