@@ -131,6 +131,18 @@ struct AuditorEndTests {
             Self.bought(minNodes: 2) { _ in } == "gpus has 1 nodes, 0 of them empty, and keeps 1")
     }
 
+    @Test("only a machine that is being deleted keeps the taint of its replacement", arguments: [true, false])
+    func replacedNode(isLeaving: Bool) {
+        let finding = Self.bought { world in
+            guard var node = world.store.nodes[NodeName("m0")], var claim = world.store.claims["t"] else { return }
+            node.taints = [Taint(key: Taint.interruptionKey, value: "replaced-1", effect: .noSchedule)]
+            world.store.put(node)
+            if isLeaving { claim.machines[0].phase = .leaving }
+            _ = world.store.record(claim)
+        }
+        #expect(finding == (isLeaving ? nil : "m0 keeps \(Taint.interruptionKey)"))
+    }
+
     @Test("a successor without a claim, unless somebody had removed the claim of the lost machine")
     func successor() {
         func finding(isForgotten: Bool) -> String? {

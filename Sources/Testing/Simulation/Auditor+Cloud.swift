@@ -75,12 +75,15 @@ extension Auditor {
             let name = NodeName(machine.id.rawValue)
             guard let node = world.store.nodes[name] else { return "machine \(machine.id) never became a node" }
             // A decision to delete a machine is final: pods that were bound before its node was tainted may finish
-            // there.
+            // there. The node keeps the taints that closed it.
             let isLeaving = claim?.machines.contains { $0.id == machine.id && $0.phase == .leaving } ?? false
             if node.isHiddenFromKarpenter, !isLeaving, !world.store.workPods(on: name).isEmpty {
                 return "\(name) is in use, and stays hidden from Karpenter"
             }
-            if let taint = node.taints.first(where: { !isLeaving || $0 != .scaleDown }) {
+            let closing: [Taint] = node.taints.filter {
+                $0 == .scaleDown || $0.key == Taint.interruptionKey && $0.value.hasPrefix("replaced-")
+            }
+            if let taint = node.taints.first(where: { !isLeaving || !closing.contains($0) }) {
                 return "\(name) keeps \(taint.key)"
             }
         }
