@@ -109,10 +109,13 @@ struct PlanningCycle {
         for unit in withheld { self.keepRealReservation(of: unit) { $0 != .priority } }
         defer { for unit in withheld { self.keepRealReservation(of: unit) { $0 == .priority } } }
         let tiers = borrowers.admit(units, priority: priority) { !$0.ticket.outranksGuarantees && !self.isForeign($0) }
-        return tiers.enumerated().flatMap { index, tier in
-            if tiers.count > 1 { self.extraMembers.removeAll() }
-            let turn: Reservations.Turn = self.reservations.beginTurn(of: tier, in: &self.state)
-            defer { self.reservations.end(turn, isLastOfPriority: index == tiers.count - 1, in: &self.state) }
+        return tiers.flatMap { tier in
+            if tiers.count > 1 {
+                self.extraMembers.removeAll()
+                self.reservations.reserve(ahead: priority, in: &self.state)
+            }
+            let patient: [DemandUnit.Subject] = self.reservations.cancel(ofPatients: tier, in: &self.state)
+            defer { self.reservations.reserve(forPatients: patient, in: &self.state) }
             // A deferred job still goes before the capacity that is kept for lower priorities.
             let lower: [NodeHolds.Hold] = self.holds.all.filter {
                 $0.standIn != nil && $0.unit.priority < tier.first?.priority ?? .min && !borrowers.respect($0)

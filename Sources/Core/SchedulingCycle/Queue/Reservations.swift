@@ -89,7 +89,7 @@ struct Reservations {
         }
     }
 
-    /// Notes a workload that waits only for terminating pods. It gets its reservation before a lower priority.
+    /// Notes a workload that waits only for terminating pods. It gets its reservation before the next turn.
     mutating func notePatient(_ subject: DemandUnit.Subject, pods: [Int]) {
         self.patient.append(subject)
         self.patientPods += pods
@@ -108,34 +108,21 @@ struct Reservations {
         }
     }
 
-    /// What `end(_:isLastOfPriority:in:)` needs to know about the start of a turn.
-    struct Turn {
-        /// The turn's workloads that had an unlisted reservation.
-        fileprivate var cancelled: [DemandUnit.Subject] = []
-        fileprivate let patientCount: Int
-    }
-
     /// Ends the unlisted reservations of these workloads. In their turn, they can then make ones that the plan lists.
-    mutating func beginTurn(of units: ArraySlice<DemandUnit>, in state: inout SolverState) -> Turn {
-        guard !self.bookedPatients.isEmpty else { return Turn(patientCount: self.patient.count) }
+    ///
+    /// - Returns: Those that had one. Pass them to `reserve(forPatients:in:)` after their turn.
+    mutating func cancel(ofPatients units: ArraySlice<DemandUnit>, in state: inout SolverState) -> [DemandUnit.Subject]
+    {
+        guard !self.bookedPatients.isEmpty else { return [] }
         let own: Set<Int> = Set(units.flatMap(\.pods))
         let ended = self.bookedPatients.filter { !own.isDisjoint(with: $0.pods) }
         self.bookedPatients.removeAll { !own.isDisjoint(with: $0.pods) }
         if !ended.isEmpty { self.cancel(ended.flatMap(\.pods), in: &state) }
-        return Turn(cancelled: ended.map(\.subject), patientCount: self.patient.count)
-    }
-
-    /// Makes the unlisted reservations of the turn's workloads. After a priority's last turn, those that have only now
-    /// become patient get theirs from `reserve(ahead:in:)`.
-    mutating func end(_ turn: Turn, isLastOfPriority: Bool, in state: inout SolverState) {
-        self.reserve(forPatients: turn.cancelled, in: &state)
-        guard !isLastOfPriority else { return }
-        self.reserve(forPatients: Array(self.patient[turn.patientCount...]), in: &state)
-        self.patient.removeSubrange(turn.patientCount...)
+        return ended.map(\.subject)
     }
 
     /// Makes unlisted reservations for those of these workloads that have neither a node nor a reservation.
-    private mutating func reserve(forPatients subjects: [DemandUnit.Subject], in state: inout SolverState) {
+    mutating func reserve(forPatients subjects: [DemandUnit.Subject], in state: inout SolverState) {
         for subject in subjects {
             self.bookedPatients.append((subject, self.reserve(for: subject, evicting: [], in: &state)))
         }
