@@ -23,6 +23,7 @@ struct ScriptedCluster: LoopWorld {
     private var guarded: Set<PodKey> = []
     /// The nodes that stay after their machines.
     private var lingering: Set<NodeName> = []
+    private var lingeringPods: Set<PodKey> = []
     private var delaysAnalysis = false
     private var isPaused = false
     /// The result of the analysis that is still running. As in the controller, no other one begins meanwhile.
@@ -143,10 +144,7 @@ struct ScriptedCluster: LoopWorld {
             self.remove(key)
         case "owner": self.put(owner: try line.name(), wanting: try line.count("wants"))
         case "cancel": self.put(owner: try line.name(), wanting: 0)
-        case "delete":
-            var pod: ObservedPod = try self.knownPod(&line)
-            (pod.state.isTerminating, pod.terminatesBySeconds) = (true, self.wallSeconds + Int64(pod.graceSeconds))
-            self.put(pod)
+        case "delete": self.beginTermination(of: try self.knownPod(&line))
         case "update":
             guard let node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
             self.put(node)
@@ -235,6 +233,7 @@ struct ScriptedCluster: LoopWorld {
         var pod = ObservedPod(
             state: state, uid: "uid-\(self.version)", version: 0, mechanism: line.flag("gated") ? .gate : .binding)
         if line.flag("guarded") { self.guarded.insert(state.key) }
+        if line.flag("lingers") { self.lingeringPods.insert(state.key) }
         if let gang = try line.value("launches") {
             pod.launcher = Launcher(of: PodGroupKey(namespace: "ml", name: gang), isFailing: line.flag("failing"))
         }
@@ -388,6 +387,7 @@ struct ScriptedCluster: LoopWorld {
         case .evict(_, let reason):
             let verb: String = action.suspendsJob ? "suspend the Job of" : "evict"
             self.note("\(verb) \(pod.state.key.name): \(String(describing: reason).prefix { $0 != "(" })")
+            guard !self.lingeringPods.contains(pod.state.key) else { return self.beginTermination(of: pod) }
             self.remove(pod.state.key)
         case .nominate(_, let node):
             self.note("nominate \(pod.state.key.name) to \(node?.rawValue ?? "no node")")
@@ -395,6 +395,12 @@ struct ScriptedCluster: LoopWorld {
             self.put(pod)
         case .read: self.note("unexpected \(action.kind)")
         }
+    }
+
+    private mutating func beginTermination(of pod: ObservedPod) {
+        var pod: ObservedPod = pod
+        (pod.state.isTerminating, pod.terminatesBySeconds) = (true, self.wallSeconds + Int64(pod.graceSeconds))
+        self.put(pod)
     }
 
     /// Whether kube-scheduler keeps the node's GPUs for other pods that are nominated to it.
