@@ -67,19 +67,24 @@ struct CapacityDemand {
         }
         let placed = Self.placedMembers(of: Set(byGang.keys), in: snapshot)
         for (key, members) in byGang {
-            // One invalid member blocks the whole gang.
-            guard members.allSatisfy(lacksNodes) else {
+            let known = placed[key] ?? PlacedMembers()
+            let valid: [PendingPod] = members.filter { $0.reason != .invalidRequest }
+            let pods = valid.compactMap { snapshot.podIndex(of: $0.pod) }.sorted()
+            let isLeaf = pods.allSatisfy { snapshot.pods[$0].group == key }
+            // An invalid member blocks the whole gang, unless the others reach its minimum.
+            let mayStart: Bool =
+                valid.count == members.count
+                || !pods.isEmpty && isLeaf && snapshot.group(key)?.minMember ?? .max <= pods.count + known.count
+            guard mayStart, valid.allSatisfy(lacksNodes) else {
                 self.notForLackOfNodes.formUnion(members.map(\.pod))
                 continue
             }
-            let pods = members.compactMap { snapshot.podIndex(of: $0.pod) }.sorted()
-            let known = placed[key] ?? PlacedMembers()
+            self.notForLackOfNodes.formUnion(members.filter { $0.reason == .invalidRequest }.map(\.pod))
             var gang = Gang(
                 key: key, pods: pods, requiredAxes: snapshot.group(key)?.requiredAxes ?? [], zones: known.zones,
                 terms: terms(pods))
             gang.workerAxes = Self.workerAxes(of: pods, below: key, in: snapshot)
             gang.workerZones = known.workerZones
-            let isLeaf = pods.allSatisfy { snapshot.pods[$0].group == key }
             gang.isElastic = isLeaf && snapshot.group(key).map { $0.minMember < pods.count + known.count } ?? false
             gang.priority = pods.map { snapshot.pods[$0].priority }.max() ?? 0
             self.gangs.append(gang)
