@@ -159,6 +159,25 @@ struct AuditorEndTests {
         #expect(finding(isForgotten: true) == nil)
     }
 
+    @Test("a successor without a claim, unless Berth has deleted an untraceable one in its place")
+    func exchangedSuccessor() {
+        func finding(isForgotten: Bool) -> String? {
+            Self.bought { world in
+                guard let other = world.cloud.make(Self.spot, of: "gpus", token: "u", atMillis: 0) else { return }
+                world.cloud.end(other)
+                guard let adopted = world.cloud.replace(other, atMillis: 1) else { return }
+                world.deleteMachine(adopted)
+                world.cloud.end(MachineID("m0"))
+                _ = world.cloud.replace(MachineID("m0"), atMillis: 2)
+                world.store.remove(NodeName("m0"))
+                world.store.removeClaim("t")
+                if isForgotten { world.auditor.forgottenMachines = [other] }
+            }
+        }
+        #expect(finding(isForgotten: false) == "machine m3 of  is in no claim")
+        #expect(finding(isForgotten: true) == nil)
+    }
+
     @Test("an empty successor that Berth cannot trace, and does not report")
     func unreportedSuccessor() {
         let finding = Self.bought { world in

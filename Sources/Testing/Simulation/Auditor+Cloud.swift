@@ -49,6 +49,7 @@ extension Auditor {
     }
 
     mutating func checkDeletion(_ machine: MachineID, _ world: ChaosWorld, atMillis now: Int64) {
+        self.deletedMachines.insert(machine)
         guard now > self.forgiveUntilMillis else { return }
         let name = NodeName(machine.rawValue)
         guard let node = world.store.nodes[name] else { return }
@@ -113,14 +114,17 @@ extension Auditor {
     }
 
     /// The untraceable machines. A group does not say which machine replaces which, so Berth may have adopted one of them
-    /// in place of another successor.
+    /// in place of another successor, and may have deleted it since.
     private func strayMachines(of world: ChaosWorld) -> Set<MachineID> {
         let claimed: Set<MachineID> = Set(world.store.claims.values.flatMap(\.machines).map(\.id))
         let untraceable: [MachineID] = world.cloud.living.filter { self.isUntraceable($0, world.cloud) }.map(\.id)
         let others: [MachineID] = world.cloud.living.filter {
             $0.predecessor != nil && !claimed.contains($0.id) && !untraceable.contains($0.id)
         }.map(\.id)
-        return Set(untraceable + others.prefix(untraceable.count(where: claimed.contains)))
+        let deleted: Int = self.deletedMachines.compactMap { world.cloud.instances[$0] }.count {
+            self.isUntraceable($0, world.cloud)
+        }
+        return Set(untraceable + others.prefix(untraceable.count(where: claimed.contains) + deleted))
     }
 
     /// Berth must report an empty machine that it cannot trace, so that the operator can remove it.
