@@ -71,7 +71,7 @@ struct CapacityDemand {
             let valid: [PendingPod] = members.filter { $0.reason != .invalidRequest }
             let pods = valid.compactMap { snapshot.podIndex(of: $0.pod) }.sorted()
             let isLeaf = pods.allSatisfy { snapshot.pods[$0].group == key }
-            // An invalid member blocks the whole gang, unless the others reach its minimum.
+            // An invalid member blocks the whole gang, unless that has no subgroups and the others reach its minimum.
             let mayStart: Bool =
                 valid.count == members.count
                 || !pods.isEmpty && isLeaf && snapshot.group(key)?.minMember ?? .max <= pods.count + known.count

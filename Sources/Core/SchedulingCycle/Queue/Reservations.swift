@@ -89,7 +89,7 @@ struct Reservations {
         }
     }
 
-    /// Notes a workload that waits only for terminating pods. It gets its reservation before the next turn.
+    /// Notes a workload that waits only for terminating pods. It gets its reservation before any other priority.
     mutating func notePatient(_ subject: DemandUnit.Subject, pods: [Int]) {
         self.patient.append(subject)
         self.patientPods += pods
