@@ -191,6 +191,30 @@ struct RealNodeTests {
         #expect(Self.purchases(world) == [])
     }
 
+    @Test("that port is learned from an older node if the newest one went before it had the DaemonSet's pod")
+    func portOfOlderNode() {
+        var pool = CapacityWorld.pool()
+        pool.daemons = [Self.agent]
+        let nodes = ["m1", "m2"].map { name in
+            Self.node(name) {
+                $0.labels[NodePool.label] = "gpus"
+                $0.labels["node.kubernetes.io/instance-type"] = CapacityWorld.spot.instanceType
+                $0.labels["karpenter.sh/capacity-type"] = "spot"
+            }
+        }
+        var huge = Self.pod("huge")
+        huge.state.requests[.cpu] = 1_000_000
+        var world = CapacityWorld(nodes: nodes, pods: [huge], pool: pool)
+        var agent = ObservedPod(state: Self.agent, uid: "agent", version: 1, mechanism: .scheduler)
+        agent.state.schedulingPhase = .bound(nodes[0].name)
+        agent.state.constraints.hostPorts = [HostPort(port: 9400)]
+        var pod = Self.pod("b")
+        pod.state.constraints.hostPorts = agent.state.constraints.hostPorts
+        world.apply([.nodeRemoved(nodes[1].name), .podChanged(agent), .podChanged(pod)])
+        world.pass(10_000)
+        #expect(Self.purchases(world) == [])
+    }
+
     @Test("that port stays taken while the node of a deleted machine remains without its pods")
     func portOfDeletedMachine() {
         var world = Self.withUnknownAgent(port: 9400)

@@ -51,12 +51,14 @@ struct PoolTemplates: Sendable {
     /// - Parameter present: The nodes that the pools have now.
     mutating func learn(from present: [SeenNode]) {
         guard !present.isEmpty, present != self.studied else { return }
-        var nodes = self.withAllDaemons(present).sorted { $0.isOlder(than: $1) }
+        var most: [SeenNode.Kind: OwnedPods] = self.seen.mapValues(\.owned)
+        for node in present { most[node.kind, default: OwnedPods()].formMaximum(node.owned) }
+        var nodes = present.map { self.withAllDaemons($0, most) }.sorted { $0.isOlder(than: $1) }
         let devices: [SeenDevices.Key: SeenDevices] = self.devices
         // What an incomplete node lacks, such as the labels of its GPUs, is still expected on the next one.
         for index in nodes.indices where !self.learnDevices(from: nodes[index]) { nodes[index].isSettled = false }
         var newest: [SeenNode.Kind: SeenNode] = [:]
-        var (seen, settled) = (self.seen, self.settled)
+        var (seen, settled) = (self.seen.mapValues { self.withAllDaemons($0, most) }, self.settled)
         for node in nodes {
             newest[node.kind] = newest[node.kind]?.updated(by: node) ?? node
             seen[node.kind]?.correctAge(by: node)
@@ -103,19 +105,17 @@ struct PoolTemplates: Sendable {
         if surveyed.revisions == self.revisions { self = surveyed }
     }
 
-    /// A node briefly lacks a DaemonSet pod while that pod is replaced. Such a node gets the DaemonSet requests of
-    /// other or earlier nodes of its kind.
-    private func withAllDaemons(_ nodes: [SeenNode]) -> [SeenNode] {
-        var most = self.seen.mapValues(\.owned)
-        for node in nodes { most[node.kind, default: OwnedPods()].formMaximum(node.owned) }
-        return nodes.map { node in
-            guard let known = most[node.kind], node.owned.requests[.pods] < known.requests[.pods],
-                node.owned.requests[.pods] < self.pool(named: node.kind.pool)?.daemons(on: node.node).count ?? 0
-            else { return node }
-            var node = node
-            node.owned = known
-            return node
-        }
+    /// A node briefly lacks a DaemonSet pod while that pod is replaced, and may be deleted before it gets one. Such a
+    /// node gets the DaemonSet requests of other or earlier nodes of its kind.
+    ///
+    /// - Parameter most: The largest requests of each kind.
+    private func withAllDaemons(_ node: SeenNode, _ most: [SeenNode.Kind: OwnedPods]) -> SeenNode {
+        guard let known = most[node.kind], node.owned.requests[.pods] < known.requests[.pods],
+            node.owned.requests[.pods] < self.pool(named: node.kind.pool)?.daemons(on: node.node).count ?? 0
+        else { return node }
+        var node: SeenNode = node
+        node.owned = known
+        return node
     }
 
     /// The digest of each pool's settings for its nodes.
