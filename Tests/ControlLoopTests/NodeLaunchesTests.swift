@@ -69,6 +69,16 @@ struct NodeLaunchesTests {
         #expect(self.launches["t-1"]?.claim.phase == .closing)
     }
 
+    @Test("a list that shows a lost machine too soon to be sure is repeated")
+    mutating func returnedMachine() {
+        self.launches.lists = PoolLists()
+        self.launches.lose(self.machine, of: "old", Self.view(), &self.outbox)
+        let list = PoolResult.machines([.init(id: self.machine, offering: CapacityWorld.spot, token: "old")])
+        self.launches.listed("gpus", list, askedAt: 1000, Self.view(at: 1000), &self.outbox)
+        #expect(self.launches.lists.due(59_999) == [])
+        #expect(self.launches.lists.due(60_000) == ["gpus"])
+    }
+
     @Test("a machine without a claim counts for its pool at once, and gets a claim from a list a minute later")
     mutating func orphan() {
         let list = PoolResult.machines([.init(id: self.machine, offering: CapacityWorld.spot, token: "old")])

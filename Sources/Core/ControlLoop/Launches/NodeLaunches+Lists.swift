@@ -13,6 +13,10 @@ extension NodeLaunches {
         }
         self.lists.succeeded(pool)
         self.tombstones.noteListed(machines.map(\.id), atMillis: askedAt, doubtMillis: self.configuration.doubtMillis)
+        // Only a later list shows whether such a machine is back, or whether this list is out of date.
+        for since in machines.filter({ $0.token != nil }).compactMap({ self.tombstones.machines[$0.id] }) {
+            self.lists.request(pool, atMillis: since + self.configuration.doubtMillis)
+        }
         let ours = Dictionary(grouping: machines.filter { $0.token != nil && !self.tombstones.isGone($0.id) }) {
             $0.token ?? ""
         }
