@@ -98,18 +98,18 @@ struct Moves: Sendable {
     private static func haveRoom(
         _ pods: [PodState], for reason: EvictionReason, _ holds: Holds, _ view: ClusterView
     ) -> Bool {
-        // A saving is not worth a wait for pods that may never end.
-        let awaitsLeaving: Bool = if case .consolidated = reason { false } else { true }
+        // A saving is worth neither a preemption, nor a wait for pods that may never end.
+        let isSaving: Bool = if case .consolidated = reason { true } else { false }
         let moved: Set<PodKey> = Set(pods.map(\.key))
         return Dictionary(grouping: pods) { holds.destination(of: $0, in: view.gangs.gang(of: $0)) }.allSatisfy {
             name, coming in
             guard let node = name.flatMap({ view.nodes[$0] }) else { return name == nil }
             func isBorrower(_ pod: PodState) -> Bool {
-                view.configuration.planner.preempts && pod.isEvictable
+                !isSaving && view.configuration.planner.preempts && pod.isEvictable
                     && coming.allSatisfy { $0.mayPreempt && $0.priority > pod.priority }
             }
             let staying: [ObservedPod] = view.pods(on: node.name).filter {
-                view.takesCapacity($0) && !(awaitsLeaving && view.isLeaving($0)) && !moved.contains($0.state.key)
+                view.takesCapacity($0) && (isSaving || !view.isLeaving($0)) && !moved.contains($0.state.key)
                     && !isBorrower($0.state)
             }
             return coming.allSatisfy(
