@@ -103,7 +103,9 @@ struct MachineUse {
         if !["status written", "node that gets its"].contains(where: fault.starts(with:)) {
             self.lastDelayMillis = now
         }
-        if fault == "pool call rejected" { self.lastPoolDenialMillis = now }
+        if ["pool call rejected", "pool call denied between its writes"].contains(fault) {
+            self.lastPoolDenialMillis = now
+        }
     }
 
     /// The denial also keeps the other members of the pod's gang waiting.
