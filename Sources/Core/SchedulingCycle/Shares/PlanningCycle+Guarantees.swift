@@ -131,7 +131,7 @@ extension PlanningCycle {
             let awaited = shares.awaitedThousandthsByOwner[unit.ticket.owner]
         else { return 0 }
         // Nominated work that Berth could not stop keeps its share. It had that first, and may have victims.
-        return unit.isNominated && self.obstacleToRecall(of: unit, [:]) != nil ? 0 : awaited
+        return unit.isNominated && self.obstacleToRecall(of: unit, shares.podCountByJob) != nil ? 0 : awaited
     }
 
     /// The nodes that a job may take ahead of the order: its own, and those that its team's earlier work has not reserved.
