@@ -99,7 +99,7 @@ struct Moves: Sendable {
         _ pods: [PodState], for reason: EvictionReason, _ holds: Holds, _ view: ClusterView
     ) -> Bool {
         // A saving is worth neither a preemption, nor a wait for pods that may never end.
-        let isSaving: Bool = if case .consolidated = reason { true } else { false }
+        let isSaving: Bool = Self.isSaving(reason, pods, view)
         let moved: Set<PodKey> = Set(pods.map(\.key))
         return Dictionary(grouping: pods) { holds.destination(of: $0, in: view.gangs.gang(of: $0)) }.allSatisfy {
             name, coming in
@@ -115,6 +115,13 @@ struct Moves: Sendable {
             return coming.allSatisfy(
                 FreeCapacity(on: node, beside: staying + coming.compactMap { view.pods[$0.key] }).covers)
         }
+    }
+
+    /// Whether the pods move only to save money, and could as well stay.
+    private static func isSaving(_ reason: EvictionReason, _ pods: [PodState], _ view: ClusterView) -> Bool {
+        if case .consolidated = reason { return true }
+        guard case .replaced = reason else { return false }
+        return !pods.contains { view.isOnLeavingNode($0) || $0.node.flatMap { view.interrupted.notices[$0] } != nil }
     }
 
     /// Call it when a pod is evicted for a move.
