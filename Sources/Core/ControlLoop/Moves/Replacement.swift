@@ -34,7 +34,8 @@ struct Replacement: Hashable {
             return self.tainted.map { view.now >= $0 + view.configuration.settleMillis } == true ? .isDone : .waits
         }
         let isLate: Bool = view.now >= self.end + view.configuration.leavingMillis
-        return isLate && !view.movesReplicas(off: node.name) ? .hasFailed : .waits
+        return isLate && !view.movesReplicas(off: node.name) && !view.awaitsGracePeriod(on: node.name)
+            ? .hasFailed : .waits
     }
 
     private mutating func begin(on name: NodeName, _ view: ClusterView) -> Moves.Progress {

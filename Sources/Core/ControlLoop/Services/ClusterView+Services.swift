@@ -161,11 +161,11 @@ extension ClusterView {
         return !pod.stopCost.hasConsent && self.pods[holder]?.state.priority ?? .min <= pod.priority
     }
 
-    /// Whether a replica on the node waits for its turn, or has had it and is still expected to end.
+    /// Whether a replica on the node waits for its turn, or has had it and is expected to be gone soon.
     func movesReplicas(off node: NodeName) -> Bool {
         self.cluster.pods(on: node).contains {
             $0.replica != nil && self.decisions.evictions[$0.state.key] != nil
-                && (!self.isTerminationOverdue($0.state.key, self.now) || self.graceEnd(of: $0) != nil)
+                && !self.isTerminationOverdue($0.state.key, self.now)
         }
     }
 }

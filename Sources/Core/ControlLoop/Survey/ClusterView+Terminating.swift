@@ -15,6 +15,12 @@ extension ClusterView {
             })
     }
 
+    /// Whether a terminating pod on the node is within its grace period, or at most a boot time past it.
+    func awaitsGracePeriod(on node: NodeName) -> Bool {
+        self.workPods(on: node).compactMap { self.endMillis(of: $0.state.key) }
+            .contains { self.now <= $0 + self.bootMillis }
+    }
+
     /// When a terminating pod must have ended, by this process's clock.
     private func endMillis(of key: PodKey) -> Instant? {
         self.pods[key]?.terminatesBySeconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
