@@ -22,7 +22,7 @@ struct RefusalRecord {
     private var denialMillis: [String: [String: Int64]] = [:]
     /// When each purchase was decided, by the world's clock.
     private var decidedMillis: [String: Int64] = [:]
-    /// When a process first heard that each launch was refused, by the world's clock.
+    /// When a process first heard that each launch was refused, by the world's clock. A new call clears it.
     private(set) var refusedMillis: [String: Int64] = [:]
     private var launchedTokens: Set<String> = []
     /// Whether the launches are orders to cluster-autoscaler.
@@ -32,6 +32,7 @@ struct RefusalRecord {
         if case .launch(let claim) = action.kind {
             self.asked[process, default: [:]][action.id] = claim
             self.launchedTokens.insert(claim.token)
+            self.refusedMillis[claim.token] = nil
         }
         if case .record(let claim) = action.kind, claim.version == 0, claim.phase == .launching,
             !self.launchedTokens.contains(claim.token)

@@ -213,7 +213,7 @@ struct MachineUse {
         guard let order = self.orders[machine.token], !self.usedNodes.contains(NodeName(machine.id.rawValue)),
             !order.isReplacementOrSpare
         else { return nil }
-        // A call that had timed out has brought the machine after the cloud refused the launch.
+        // An earlier call has brought the machine after the cloud refused the launch.
         if machine.bornMillis > world.auditor.refusals.refusedMillis[machine.token] ?? .max { return nil }
         let keepsNodes: Bool = world.cloud.pools.contains { $0.name == machine.pool && $0.minNodes + $0.warmNodes > 0 }
         let hadFault: Bool =
