@@ -159,23 +159,26 @@ struct AuditorEndTests {
         #expect(finding(isForgotten: true) == nil)
     }
 
-    @Test("a successor without a claim, unless Berth has deleted an untraceable one in its place")
+    @Test("a successor without a claim, unless Berth has adopted an untraceable one after that loss")
     func exchangedSuccessor() {
-        func finding(isForgotten: Bool) -> String? {
+        func finding(isForgotten: Bool, isLostFirst: Bool) -> String? {
             Self.bought { world in
                 guard let other = world.cloud.make(Self.spot, of: "gpus", token: "u", atMillis: 0) else { return }
                 world.cloud.end(other)
+                if isLostFirst { world.cloud.end(MachineID("m0")) }
                 guard let adopted = world.cloud.replace(other, atMillis: 1) else { return }
+                world.auditor.noteRecord(of: Self.claim([adopted.rawValue]), in: world.cloud)
                 world.deleteMachine(adopted)
-                world.cloud.end(MachineID("m0"))
+                if !isLostFirst { world.cloud.end(MachineID("m0")) }
                 _ = world.cloud.replace(MachineID("m0"), atMillis: 2)
                 world.store.remove(NodeName("m0"))
                 world.store.removeClaim("t")
                 if isForgotten { world.auditor.forgottenMachines = [other] }
             }
         }
-        #expect(finding(isForgotten: false) == "machine m3 of  is in no claim")
-        #expect(finding(isForgotten: true) == nil)
+        #expect(finding(isForgotten: false, isLostFirst: true) == "machine m3 of  is in no claim")
+        #expect(finding(isForgotten: true, isLostFirst: false) == "machine m3 of  is in no claim")
+        #expect(finding(isForgotten: true, isLostFirst: true) == nil)
     }
 
     @Test("an empty successor that Berth cannot trace, and does not report")

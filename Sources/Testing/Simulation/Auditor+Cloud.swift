@@ -49,7 +49,6 @@ extension Auditor {
     }
 
     mutating func checkDeletion(_ machine: MachineID, _ world: ChaosWorld, atMillis now: Int64) {
-        self.deletedMachines.insert(machine)
         guard now > self.forgiveUntilMillis else { return }
         let name = NodeName(machine.rawValue)
         guard let node = world.store.nodes[name] else { return }
@@ -113,18 +112,30 @@ extension Auditor {
         return self.forgottenMachines.contains(lost.id) || self.isUntraceable(lost, cloud)
     }
 
+    mutating func noteRecord(of claim: LaunchClaim, in cloud: SimulatedCloud) {
+        self.forgottenMachines.subtract(claim.lost.union(claim.machines.map(\.id)))
+        for id in claim.machines.map(\.id) where cloud.instances[id]?.predecessor != nil {
+            self.goneAtAdoption[id] = self.goneAtAdoption[id] ?? Set(cloud.instances.values.filter(\.isGone).map(\.id))
+        }
+    }
+
     /// The untraceable machines. A group does not say which machine replaces which, so Berth may have adopted one of them
-    /// in place of another successor, and may have deleted it since.
+    /// for a lost machine. That machine's own successor then has no claim.
     private func strayMachines(of world: ChaosWorld) -> Set<MachineID> {
         let claimed: Set<MachineID> = Set(world.store.claims.values.flatMap(\.machines).map(\.id))
         let untraceable: [MachineID] = world.cloud.living.filter { self.isUntraceable($0, world.cloud) }.map(\.id)
-        let others: [MachineID] = world.cloud.living.filter {
-            $0.predecessor != nil && !claimed.contains($0.id) && !untraceable.contains($0.id)
-        }.map(\.id)
-        let deleted: Int = self.deletedMachines.compactMap { world.cloud.instances[$0] }.count {
-            self.isUntraceable($0, world.cloud)
+        let adoptions: [Set<MachineID>] = self.goneAtAdoption.filter { id, _ in
+            world.cloud.instances[id].map { self.isUntraceable($0, world.cloud) } ?? false
+        }.map(\.value)
+        func wasPassedOver(_ machine: SimulatedCloud.Instance) -> Bool {
+            guard let lost = machine.predecessor.flatMap({ world.cloud.instances[$0] }) else { return false }
+            return adoptions.contains { $0.contains(lost.id) }
+                || self.goneAtAdoption[lost.id] == nil && wasPassedOver(lost)
         }
-        return Set(untraceable + others.prefix(untraceable.count(where: claimed.contains) + deleted))
+        let others: [MachineID] = world.cloud.living.filter {
+            wasPassedOver($0) && !claimed.contains($0.id) && !untraceable.contains($0.id)
+        }.map(\.id)
+        return Set(untraceable + others.prefix(adoptions.count))
     }
 
     /// Berth must report an empty machine that it cannot trace, so that the operator can remove it.

@@ -33,8 +33,8 @@ struct Auditor {
     var removedClaims: Set<String> = []
     /// Machines of `removedClaims` and of denied launches that Berth has not recorded in a launch claim since.
     var forgottenMachines: Set<MachineID> = []
-    /// The machines that Berth or a provider has deleted, unlike those that were lost.
-    var deletedMachines: Set<MachineID> = []
+    /// For each successor that Berth has recorded in a launch claim, the machines that were gone at that time.
+    var goneAtAdoption: [MachineID: Set<MachineID>] = [:]
     /// Since when each stalled gang has been missing from the leader's plan.
     var unreportedSince: [PodGroupKey: Int64] = [:]
     var departures: Departures = Departures()

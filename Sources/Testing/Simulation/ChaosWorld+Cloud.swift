@@ -101,9 +101,7 @@ extension ChaosWorld {
         switch call.action.kind {
         case .record(let claim):
             let result = self.store.record(claim)
-            if case .recorded = result {
-                self.auditor.forgottenMachines.subtract(claim.lost.union(claim.machines.map(\.id)))
-            }
+            if case .recorded = result { self.auditor.noteRecord(of: claim, in: self.cloud) }
             return result
         case .forget(let claim): return self.store.forget(claim)
         case .launch(let claim) where self.cloud.pools.contains(where: \.replacesLostMachines):
