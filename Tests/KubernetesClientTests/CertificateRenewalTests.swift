@@ -25,8 +25,7 @@ struct CertificateRenewalTests {
             echo '{"kind":"ExecCredential","status":{"clientCertificateData":"cert '$n'","clientKeyData":"key '$n'",\
             "expirationTimestamp":"'$year'-01-01T00:00:00Z"}}'
             """
-        try Data(script.utf8).write(to: URL(fileURLWithPath: path))
-        try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: path)
+        try install(script: script, at: path)
         let config = try Kubeconfig(CredentialTests.config(user: "{exec: {command: \(path)}}"))
         let access = try ClusterAccess(config, environment: ["PATH": "/usr/bin:/bin"])
         let plugin = try #require(access.credentials as? ExecPlugin)

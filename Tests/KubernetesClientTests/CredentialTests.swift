@@ -102,8 +102,7 @@ struct CredentialTests {
             "expirationTimestamp":"2999-01-01T00:00:00Z"}}'
             """
         let path = folder.appendingPathComponent("plugin").path
-        try Data(script.utf8).write(to: URL(fileURLWithPath: path))
-        try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: path)
+        try install(script: script, at: path)
         let user = "{exec: {command: ./plugin, args: [a1], env: [{name: WHO, value: w}], provideClusterInfo: true}}"
         let file = folder.appendingPathComponent("config").path
         try Data(Self.config(cluster: "{server: \"https://one\"}", user: user).utf8).write(
@@ -128,8 +127,7 @@ struct CredentialTests {
             \(before)
             echo '{"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential","status":\(status)}'
             """
-        try Data(script.utf8).write(to: URL(fileURLWithPath: path))
-        try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: path)
+        try install(script: script, at: path)
         let config = try Kubeconfig(Self.config(user: "{exec: {command: \(path)}}"))
         return try ClusterAccess(config, environment: ["PATH": "/usr/bin:/bin"]).credentials
     }
