@@ -101,6 +101,11 @@ struct Moves: Sendable {
         // A saving is worth neither a preemption, nor a wait for pods that may never end.
         let isSaving: Bool = Self.isSaving(reason, pods, view)
         let moved: Set<PodKey> = Set(pods.map(\.key))
+        // A gang's members on other nodes go with the same move.
+        let gangs: Set<PodGroupKey> = Set(pods.compactMap(view.gangs.gang))
+        func makesRoom(_ pod: ObservedPod) -> Bool {
+            view.isLeaving(pod) && (!isSaving || view.gangs.gang(of: pod.state).map(gangs.contains) == true)
+        }
         return Dictionary(grouping: pods) { holds.destination(of: $0, in: view.gangs.gang(of: $0)) }.allSatisfy {
             name, coming in
             guard let node = name.flatMap({ view.nodes[$0] }) else { return name == nil }
@@ -109,8 +114,7 @@ struct Moves: Sendable {
                     && coming.allSatisfy { $0.mayPreempt && $0.priority > pod.priority }
             }
             let staying: [ObservedPod] = view.pods(on: node.name).filter {
-                view.takesCapacity($0) && (isSaving || !view.isLeaving($0)) && !moved.contains($0.state.key)
-                    && !isBorrower($0.state)
+                view.takesCapacity($0) && !makesRoom($0) && !moved.contains($0.state.key) && !isBorrower($0.state)
             }
             return coming.allSatisfy(
                 FreeCapacity(on: node, beside: staying + coming.compactMap { view.pods[$0.key] }).covers)
