@@ -71,8 +71,8 @@ extension PlanningCycle {
                 let scopes: [GuaranteeScope] = self.scopes(guaranteeing: unit, shares)
                 guard !scopes.isEmpty else { return false }
                 let open: NodeBitset? = self.nodes(for: unit, behind: reserving[unit.ticket.owner] ?? [])
-                guard self.serve(guaranteed: unit, on: scopes.map { $0.nodes.intersection(open) }, sparing: reserved)
-                else {
+                let choices: [NodeBitset?] = scopes.map { $0.nodes.intersection(open) }
+                guard self.serve(guaranteed: unit, on: choices, sparing: reserved, shares) else {
                     if self.rules.reclaimSeconds(of: unit.ticket) ?? .max <= self.rules.now {
                         self.guarantees.owedOwners.merge([unit.ticket.owner: unit.priority], uniquingKeysWith: max)
                     }
@@ -150,8 +150,9 @@ extension PlanningCycle {
     /// - Parameters:
     ///   - choices: The sets of nodes on which the unit is within its guarantee. Nil stands for all nodes.
     ///   - reserved: These are tried last, so that reservations give way only if they must.
+    ///   - shares: One for each model.
     private mutating func serve(
-        guaranteed unit: DemandUnit, on choices: [NodeBitset?], sparing reserved: NodeBitset
+        guaranteed unit: DemandUnit, on choices: [NodeBitset?], sparing reserved: NodeBitset, _ shares: [OwnerShares]
     ) -> Bool {
         if !unit.isNominated, !reserved.isEmpty {
             let unreserved: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
@@ -160,7 +161,7 @@ extension PlanningCycle {
             }
         }
         if choices.contains(where: { self.start(unit, on: $0) }) { return true }
-        guard !self.canBorrowOtherModel(unit, sparing: reserved) else { return false }
+        guard !self.canBorrowOtherModel(unit, sparing: reserved, shares) else { return false }
         if !choices.contains(nil), !self.explainIfNothingFits(unit) {
             let detail: String =
                 "the free GPUs are reserved for its team's earlier work, or of a model beyond its guarantee"
@@ -241,10 +242,12 @@ extension PlanningCycle {
     }
 
     /// Whether the unit can start without a victim, on GPUs that it must borrow. It then evicts nothing.
-    private mutating func canBorrowOtherModel(_ unit: DemandUnit, sparing reserved: NodeBitset) -> Bool {
-        guard self.scopes().count > 1, !unit.isNominated, self.obstacleToRecall(of: unit, [:]) == nil else {
-            return false
-        }
+    private mutating func canBorrowOtherModel(
+        _ unit: DemandUnit, sparing reserved: NodeBitset, _ shares: [OwnerShares]
+    ) -> Bool {
+        guard self.scopes().count > 1, !unit.isNominated,
+            shares.allSatisfy({ self.obstacleToRecall(of: unit, $0.podCountByJob) == nil })
+        else { return false }
         let open: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
         return PreemptionSearch.fits(unit.subject, on: &self.state, among: open)
     }
