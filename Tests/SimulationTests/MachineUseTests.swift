@@ -20,7 +20,7 @@ struct MachineUseTests {
         #expect(isExcused ? world.auditor.finding == nil : world.auditor.finding?.hasPrefix("no pod has used") == true)
     }
 
-    @Test("a refusal no longer explains a late machine once Berth has repeated the launch")
+    @Test("the auditor forgets a refusal once Berth has repeated the launch")
     func repeatedLaunch() throws {
         var world = ChaosWorld(calmWith: .cloud, breaking: nil)
         world.add("gang", members: 2)

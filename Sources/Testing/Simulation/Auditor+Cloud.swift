@@ -114,8 +114,10 @@ extension Auditor {
 
     mutating func noteRecord(of claim: LaunchClaim, in cloud: SimulatedCloud) {
         self.forgottenMachines.subtract(claim.lost.union(claim.machines.map(\.id)))
-        for id in claim.machines.map(\.id) where cloud.instances[id]?.predecessor != nil {
-            self.goneAtAdoption[id] = self.goneAtAdoption[id] ?? Set(cloud.instances.values.filter(\.isGone).map(\.id))
+        for machine in claim.machines.compactMap({ cloud.instances[$0.id] })
+        where machine.predecessor != nil && self.goneAtAdoption[machine.id] == nil {
+            let gone: [SimulatedCloud.Instance] = cloud.instances.values.filter { $0.isGone && $0.pool == machine.pool }
+            self.goneAtAdoption[machine.id] = Set(gone.map(\.id))
         }
     }
 

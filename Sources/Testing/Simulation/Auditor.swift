@@ -33,7 +33,7 @@ struct Auditor {
     var removedClaims: Set<String> = []
     /// Machines of `removedClaims` and of denied launches that Berth has not recorded in a launch claim since.
     var forgottenMachines: Set<MachineID> = []
-    /// For each successor that Berth has recorded in a launch claim, the machines that were gone at that time.
+    /// For each successor that Berth has recorded in a launch claim, its pool's machines that were gone by then.
     var goneAtAdoption: [MachineID: Set<MachineID>] = [:]
     /// Since when each stalled gang has been missing from the leader's plan.
     var unreportedSince: [PodGroupKey: Int64] = [:]
