@@ -50,6 +50,33 @@ struct ConsolidationMemoryTests {
         #expect(!world.briefs.contains("taint m2 berth.dev/giving-back"))
     }
 
+    enum Mishap: CaseIterable { case none, deviceLost, deviceClaimed }
+
+    @Test("a job stays if its destination loses a claimable device during the notice", arguments: Mishap.allCases)
+    func claimableDevices(mishap: Mishap) {
+        var state = PodState.claiming("a", 2, on: "m1", holding: [0, 1])
+        state.stopCost = StopCost(.checkpoints(seconds: 60))
+        let claims = [Self.claim("m1", CapacityWorld.onDemand), Self.claim("m2", CapacityWorld.spot, replaces: "m1")]
+        var nodes = ["m1", "m2"].map { CapacityWorld.node($0) }
+        for index in nodes.indices { nodes[index].claimableDevices = .gpus(2) }
+        var world = CapacityWorld(
+            nodes: nodes, pods: [ObservedPod(state: state, uid: "a", version: 1, mechanism: .binding)], claims: claims,
+            machines: claims.map { .init(id: $0.machines[0].id, offering: $0.offering, token: $0.token) })
+        world.pass(70_000)
+        #expect(world.briefs.contains { $0.hasPrefix("mark a") })
+        switch mishap {
+        case .none: break
+        case .deviceLost:
+            nodes[1].claimableDevices = .gpus(1)
+            world.apply(.nodeChanged(nodes[1]))
+        case .deviceClaimed:
+            let other = PodState.claiming("other", 1, on: "m2", holding: [0])
+            world.apply(.podChanged(ObservedPod(state: other, uid: "other", version: 1, mechanism: .scheduler)))
+        }
+        world.pass(100_000)
+        #expect(world.actions.contains { if case .evict = $0.kind { true } else { false } } == (mishap == .none))
+    }
+
     // MARK: Nodes that could not be emptied
 
     @Test(

@@ -94,7 +94,7 @@ struct Moves: Sendable {
         return view.nodes[node].map(view.isVacated) == true
     }
 
-    /// Whether the kept nodes still have the amounts that the successors request. Another scheduler may have put a pod there.
+    /// Whether the kept nodes still have what the successors request. Another scheduler may have put a pod there.
     private static func haveRoom(
         _ pods: [PodState], for reason: EvictionReason, _ holds: Holds, _ view: ClusterView
     ) -> Bool {
@@ -115,6 +115,9 @@ struct Moves: Sendable {
             }
             let staying: [ObservedPod] = view.pods(on: node.name).filter {
                 view.takesCapacity($0) && !makesRoom($0) && !moved.contains($0.state.key) && !isBorrower($0.state)
+            }
+            if coming.contains(where: \.claimsDevices) {
+                return view.fits(successorsOf: coming, on: node.name, beside: staying)
             }
             return coming.allSatisfy(
                 FreeCapacity(on: node, beside: staying + coming.compactMap { view.pods[$0.key] }).covers)

@@ -120,22 +120,40 @@ extension ClusterView {
 
     /// Whether the moved pods still fit on their planned nodes. Only these nodes are examined.
     private func fits(_ move: Move, beside neighbours: [ObservedPod]) -> Bool {
+        let successors: [(pod: PodState, node: NodeName)] = move.places.compactMap { place in
+            guard var state = self.pods[place.pod]?.state else { return nil }
+            state.startAgain()
+            return (state, place.node)
+        }
+        return successors.count == move.places.count && self.fits(successors, beside: neighbours)
+    }
+
+    /// Whether successors of these pods fit on the node, with the devices of their claims. Pod affinity is ignored.
+    func fits(successorsOf pods: [PodState], on node: NodeName, beside neighbours: [ObservedPod]) -> Bool {
+        let successors: [(pod: PodState, node: NodeName)] = pods.map { pod in
+            var restarted: PodState = pod
+            restarted.startAgain()
+            var alone: PodState = PodDemand(restarted).podAlone
+            alone.key = pod.key
+            return (alone, node)
+        }
+        return self.fits(successors, beside: neighbours)
+    }
+
+    private func fits(_ arrivals: [(pod: PodState, node: NodeName)], beside neighbours: [ObservedPod]) -> Bool {
         var states = neighbours.map { pod in
             var state = pod.state
             if let node = self.place(of: pod) { state.schedulingPhase = .bound(node) }
             if let assignment = self.decisions.assignment(of: state.key) { state.holdDevices(of: assignment) }
             return state
         }
-        for var state in move.places.compactMap({ self.pods[$0.pod]?.state }) {
-            state.startAgain()
-            states.append(state)
-        }
+        states += arrivals.map(\.pod)
         for index in states.indices { states[index].group = nil }
-        let nodes = Set(move.places.map(\.node)).compactMap { self.nodes[$0] }
+        let nodes = Set(arrivals.map(\.node)).compactMap { self.nodes[$0] }
         let snapshot = ClusterSnapshot(nodes: nodes, pods: states, topology: self.topology)
         var solver = SolverState(snapshot)
-        for assignment in move.places {
-            guard let pod = snapshot.podIndex(of: assignment.pod), let node = snapshot.nodeIndex(of: assignment.node),
+        for arrival in arrivals {
+            guard let pod = snapshot.podIndex(of: arrival.pod.key), let node = snapshot.nodeIndex(of: arrival.node),
                 let place = solver.fit(pod, on: node)
             else { return false }
             solver.assume(pod, place)
