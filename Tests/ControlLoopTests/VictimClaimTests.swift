@@ -8,21 +8,22 @@ import Testing
 struct VictimClaimTests {
     private static let node = NodeState.claimable("n", .gpus(4))
 
+    private static func observed(_ state: PodState) -> ObservedPod {
+        ObservedPod(state: state, uid: state.key.name, version: 1, mechanism: .binding)
+    }
+
     /// `urgent` needs the whole node. Its victim has gone, but the claim still holds two GPUs. `small` would fit on the others.
     private static func world() -> CapacityWorld {
-        func observed(_ state: PodState) -> ObservedPod {
-            ObservedPod(state: state, uid: state.key.name, version: 1, mechanism: .binding)
-        }
-        let victim = observed(.claiming("victim", 2, on: "n", holding: [0, 1]))
+        let victim = Self.observed(.claiming("victim", 2, on: "n", holding: [0, 1]))
         var world = CapacityWorld(
-            nodes: [Self.node], pods: [victim, observed(.claiming("urgent", 4, priority: 10))],
+            nodes: [Self.node], pods: [victim, Self.observed(.claiming("urgent", 4, priority: 10))],
             pool: CapacityWorld.pool(maxNodes: 0), configuration: CapacityWorld.configuration(from: .controller))
         world.pass(1000)
         var held = Self.node
         held.heldClaims = [HeldClaim(name: "ml/victim-gpu", devices: victim.state.claimedDevices)]
         world.apply([
             .podRemoved(victim.state.key, uid: victim.uid), .nodeChanged(held),
-            .podChanged(observed(.claiming("small", 2))),
+            .podChanged(Self.observed(.claiming("small", 2))),
         ])
         world.pass(1000)
         return world
@@ -37,6 +38,32 @@ struct VictimClaimTests {
         var world = Self.world()
         world.apply(.nodeChanged(Self.node))
         #expect(Self.bound(world) == ["urgent"])
+    }
+
+    @Test("leaves its node to the preemptor in a standby's plan too, by which the extender answers")
+    func standby() {
+        var configuration = CapacityWorld.configuration(from: .controller)
+        configuration.servesExtender = true
+        var (victim, urgent) = (
+            PodState.claiming("victim", 2, on: "n", holding: [0, 1]), PodState.claiming("urgent", 4, priority: 10)
+        )
+        (victim.isTerminating, urgent.nominatedNode) = (true, Self.node.name)
+        var loop = ControlLoop(configuration: configuration)
+        func placed(after events: [Event], atMillis now: Int64) -> [String]? {
+            _ = loop.step(events, atMillis: now)
+            _ = loop.step([.tick], atMillis: now + 1000)
+            return loop.placements?.plan.assignments.map(\.pod.name)
+        }
+        let cluster = ObservedCluster(nodes: [Self.node], pods: [victim, urgent].map(Self.observed))
+        #expect(placed(after: [.observed(cluster)], atMillis: 0) == [])
+        var held = Self.node
+        held.heldClaims = [HeldClaim(name: "ml/victim-gpu", devices: victim.claimedDevices)]
+        let events: [Event] = [
+            .podRemoved(victim.key, uid: "victim"), .nodeChanged(held),
+            .podChanged(Self.observed(.claiming("small", 2))),
+        ]
+        #expect(placed(after: events, atMillis: 2000) == [])
+        #expect(placed(after: [.nodeChanged(Self.node)], atMillis: 4000) == ["urgent"])
     }
 
     @Test("holds back the analysis, which would buy a node for the preemptor")
