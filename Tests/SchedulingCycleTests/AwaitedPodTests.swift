@@ -96,6 +96,20 @@ struct AwaitedPodTests {
         #expect(try cluster.plan().reservations.count == devicesLeft - 1)
     }
 
+    @Test("a pod that waits for another user of its claim reserves that pod's node", arguments: ["n0", "n1", "n2"])
+    func otherUserOfClaim(node: String) throws {
+        var cluster = QueuedCluster(nodes: 3)
+        for index in cluster.nodes.indices { cluster.nodes[index].claimableDevices = .gpus(2) }
+        var pods: [PodState] = [.claiming("first", 2, on: node, holding: [0, 1]), .claiming("next", 2)]
+        for index in pods.indices {
+            pods[index].constraints.deviceClaims[0].sharedName = "shared"
+            pods[index].constraints.hostPorts = [HostPort(port: 80)]
+            pods[index].creationSeconds = Self.now - 48 * QueuedCluster.hour
+        }
+        cluster.pods += pods
+        #expect(try cluster.plan().reservedNodes == [[node]])
+    }
+
     @Test("the verifier agrees that a shared claim holds nothing on a node that no longer publishes its devices")
     func unpublishedDevices() throws {
         var cluster = QueuedCluster(nodes: 2)

@@ -39,7 +39,9 @@ struct ReservationSearch {
     func run(on nodes: [Int], _ state: inout SolverState) -> Result? {
         let ending = self.endingPods(on: self.addingExclusiveGangs(to: nodes, state), state)
         guard let soonest = self.soonestFit(after: ending, &state) else { return nil }
-        let kept: Fit = self.favouredFit(asSoonAs: soonest, after: ending, &state) ?? soonest
+        let kept: Fit =
+            self.sharingFit(asSoonAs: soonest, after: ending, &state)
+            ?? self.favouredFit(asSoonAs: soonest, after: ending, &state) ?? soonest
         let best = self.closerFit(than: kept, after: ending, &state) ?? kept
         return Result(
             places: self.keepingNominations(best.places, &state),
@@ -129,11 +131,32 @@ struct ReservationSearch {
     private func favouredFit(asSoonAs fit: Fit, after ending: [Ending], _ state: inout SolverState) -> Fit? {
         guard fit.places.count > 1, !self.favoured.isEmpty, !fit.places.allSatisfy({ self.favoured.contains($0.node) })
         else { return nil }
+        return self.sameFit(as: fit, on: self.favoured, after: ending, &state)
+    }
+
+    /// The same fit on the nodes of the ending pods that use the workload's claims. Without these pods it fits on any
+    /// free node, but a reservation waits only for the pods on its own nodes.
+    private func sharingFit(asSoonAs fit: Fit, after ending: [Ending], _ state: inout SolverState) -> Fit? {
+        let pods: [PodState] = state.snapshot.pods
+        func claims(of pod: Int) -> [String] {
+            pods[pod].claimsDevices ? pods[pod].constraints.deviceClaims.compactMap(\.sharedName) : []
+        }
+        let own: Set<String> = Set(self.unit.pods.flatMap(claims))
+        guard !own.isEmpty else { return nil }
+        var nodes: NodeBitset = NodeBitset(capacity: state.nodeCount)
+        for entry in ending[..<fit.enough] where !own.isDisjoint(with: claims(of: entry.pod)) {
+            nodes.insert(entry.node)
+        }
+        return nodes.isEmpty ? nil : self.sameFit(as: fit, on: nodes, after: ending, &state)
+    }
+
+    private func sameFit(as fit: Fit, on nodes: NodeBitset, after ending: [Ending], _ state: inout SolverState) -> Fit?
+    {
         let start = state.checkpoint
         defer { state.rollback(to: start) }
         for entry in ending[..<fit.enough] { state.release(entry.pod) }
         if self.isExclusive(in: state) { state.reclaimExclusiveDomains() }
-        let places: [(pod: Int, node: Int)] = self.place(on: self.allowed.intersection(self.favoured), &state)
+        let places: [(pod: Int, node: Int)] = self.place(on: self.allowed.intersection(nodes), &state)
         return places.count >= fit.places.count ? (fit.enough, places) : nil
     }
 
