@@ -45,11 +45,13 @@ test-core: ## the tests of the pure modules, which build no foreign module
 
 transcripts: ## run the control loop's scenarios, with the smallest build (FILTER=text selects files by name)
 	$(SWIFT) build $(DEBUG_FLAGS) --product berth-loop
-	@.build/debug/berth-loop transcripts Tests/ControlLoopTests/Scenarios/*$(FILTER)*.txt
+	@files=$$(ls Tests/ControlLoopTests/Scenarios/*.txt | grep -iE -e '$(or $(FILTER),.)') || \
+		{ echo 'no file in Tests/ControlLoopTests/Scenarios matches $(FILTER)' >&2; exit 64; }; \
+		.build/debug/berth-loop transcripts $$files
 
-seeds: ## run simulated clusters, with the same build: ARGS='--from 7 --seeds 1 --trace'
+seeds: ## run two simulated clusters with the same build, or others: ARGS='--from 7 --seeds 1 --trace'
 	$(SWIFT) build $(DEBUG_FLAGS) --product berth-loop
-	.build/debug/berth-loop seeds $(or $(ARGS),--seeds 2)
+	.build/debug/berth-loop seeds --seeds 2 $(ARGS)
 
 test-all-seeds: test-fixed-seeds test-solver test-fresh-seeds ## the next three targets
 

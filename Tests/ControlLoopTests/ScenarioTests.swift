@@ -39,12 +39,22 @@ struct ScenarioTests {
         #expect(transcript.text == events + "0s place p on a\n")
     }
 
+    @Test("actions that are as expected are left out of the report")
+    func unchangedActions() throws {
+        let text = "node a\npod p gpus=1\nstart\n----\n0s place p on a\n0s place q on a\n"
+        #expect(
+            try Transcript(running: text, file: "f").differences.map(\.description) == [
+                "f:1: expected (-) and actual (+) actions differ\n  - 0s place q on a"
+            ])
+    }
+
     @Test(
         "a line that would test nothing is an error",
         arguments: [
             "start\nend p", "start\nnotice m", "start\nlose m", "start\nexplain p", "start\npod p on=n",
             "start\npass -5",
             "start\npass \(Int64.max)", "start\npod p gpus=\(Int.max)", "start\npool forbids=x", "node a",
+            "start\n----\npass 5",
         ])
     func wrongLine(events: String) {
         #expect(throws: (any Error).self) { try Transcript(running: events + "\n----\n", file: "f") }

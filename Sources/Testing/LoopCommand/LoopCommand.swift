@@ -41,27 +41,33 @@ struct LoopCommand: ParsableCommand {
         @Argument(help: "Files such as those in Tests/ControlLoopTests/Scenarios.")
         var files: [String]
 
+        private enum Verdict { case passed, rewritten, differs, unreadable }
+
         func run() throws {
-            var failureCount: Int = 0
-            for file in self.files {
-                let problems: [String] = Self.problems(in: file)
-                for problem in problems { LoopCommand.write(problem + "\n") }
-                if !problems.isEmpty { failureCount += 1 }
+            let verdicts: [Verdict] = self.files.map(Self.check)
+            let (passed, rewritten) = (verdicts.count { $0 == .passed }, verdicts.count { $0 == .rewritten })
+            let failed: Int = verdicts.count - passed - rewritten
+            if verdicts.contains(.differs) {
+                LoopCommand.write(
+                    "If the actual actions are right, BERTH_REWRITE_SCENARIOS=1 writes them into the files.\n")
             }
-            LoopCommand.write("transcripts: \(self.files.count - failureCount) passed, \(failureCount) failed\n")
-            if failureCount > 0 { throw LoopCommand.failed }
+            LoopCommand.write(
+                "transcripts: \(passed) passed, \(failed) failed\(rewritten > 0 ? ", \(rewritten) rewritten" : "")\n")
+            if failed > 0 { throw LoopCommand.failed }
         }
 
-        private static func problems(in file: String) -> [String] {
+        /// Runs a file, and prints what is wrong with it.
+        private static func check(_ file: String) -> Verdict {
             do {
                 let transcript: Transcript = try Transcript.run(URL(filePath: file))
-                return transcript.differences.map(\.description)
-                    + (transcript.isRewritten ? ["\(file) now has the actual actions"] : [])
+                for difference in transcript.differences { LoopCommand.write("\(difference)\n") }
+                return transcript.isRewritten ? .rewritten : transcript.differences.isEmpty ? .passed : .differs
             } catch let error as CocoaError {
-                return ["\(file): \(error.localizedDescription)"]
+                LoopCommand.write("\(file): \(error.localizedDescription)\n")
             } catch {
-                return ["\(error)"]
+                LoopCommand.write("\(error)\n")
             }
+            return .unreadable
         }
     }
 }

@@ -10,8 +10,15 @@ package struct Transcript {
         let expected: [String]
         let actual: [String]
 
+        /// Has only the lines that differ.
         package var description: String {
-            let lines: [String] = self.expected.map { "  - \($0)" } + self.actual.map { "  + \($0)" }
+            let changes: CollectionDifference<String> = self.actual.difference(from: self.expected)
+            let lines: [String] = (changes.removals + changes.insertions).map { change in
+                switch change {
+                case .remove(_, let action, _): "  - \(action)"
+                case .insert(_, let action, _): "  + \(action)"
+                }
+            }
             return "\(self.file):\(self.line): expected (-) and actual (+) actions differ\n"
                 + lines.joined(separator: "\n")
         }
@@ -39,6 +46,12 @@ package struct Transcript {
                 try ScenarioLine(file: file, number: number + $0.offset, text: $0.element)
             }
             let expected: [String] = Array(lines[(end + 1)...])
+            // A rewrite would take the next block's events for actions, and delete them.
+            if let second = expected.firstIndex(of: "----") {
+                throw ScenarioError(
+                    file: file, line: number + end + 1 + second,
+                    message: "a second ----; put a blank line between blocks")
+            }
             let actual: [String] = try cluster.run(input)
             if actual != expected {
                 self.differences.append(Difference(file: file, line: number, expected: expected, actual: actual))
