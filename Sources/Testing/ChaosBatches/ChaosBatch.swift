@@ -56,6 +56,7 @@ package struct ChaosBatch: ParsableArguments {
             if setting == "1" { write("checking seed \(seed)\n") }
             let outcome = StateChecks.run(enabled: checksState) { ChaosRun.run(seed: seed, options: options) }
             summary.add(outcome)
+            if self.trace { write("trace of seed \(seed); each line begins with the time in milliseconds\n") }
             for line in outcome.trace { write(line + "\n") }
             if let finding = outcome.finding {
                 write("seed \(seed): \(finding)\n  \(command) --seeds 1 --from \(seed) \(flags)\n")
