@@ -245,10 +245,16 @@ extension PlanningCycle {
     private mutating func canBorrowOtherModel(
         _ unit: DemandUnit, sparing reserved: NodeBitset, _ shares: [OwnerShares]
     ) -> Bool {
-        guard self.scopes().count > 1, !unit.isNominated,
-            shares.allSatisfy({ self.obstacleToRecall(of: unit, $0.podCountByJob) == nil })
-        else { return false }
-        let open: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
+        guard self.scopes().count > 1, !unit.isNominated, self.obstacleToRecall(of: unit, [:]) == nil else {
+            return false
+        }
+        // The running pods of its Job share its retries, so a loan may still be refused.
+        let refused: [NodeBitset?] = zip(self.scopes(), shares).filter {
+            !self.refusals(ofLoansTo: [unit], $0.1).isEmpty
+        }.map(\.0.nodes)
+        let open: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { node in
+            !reserved.contains(node) && refused.allSatisfy { $0?.contains(node) == false }
+        }
         return PreemptionSearch.fits(unit.subject, on: &self.state, among: open)
     }
 

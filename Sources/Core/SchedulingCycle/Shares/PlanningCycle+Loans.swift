@@ -96,7 +96,7 @@ extension PlanningCycle {
     }
 
     /// The units that may not start on the GPUs that these shares count.
-    private mutating func refusals(
+    mutating func refusals(
         ofLoansTo units: [DemandUnit], _ before: OwnerShares
     ) -> [DemandUnit.Subject: LoanRefusal] {
         var jobPodCounts = before.podCountByJob
