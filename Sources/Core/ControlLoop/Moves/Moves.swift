@@ -69,15 +69,10 @@ struct Moves: Sendable {
         }
     }
 
-    /// Whether the move's purpose still holds, and the successors can still start.
+    /// Whether the move's purpose still holds, and its destinations are open. See also `haveRoom`.
     func isWanted(_ reason: EvictionReason, of pods: [PodState], _ holds: Holds, _ view: ClusterView) -> Bool {
         guard holds.areDestinationsOpen(of: pods, view) else { return false }
-        // The rest of a gang follows the members that have exited during the notice.
-        if reason.vacatedNode != nil, pods.allSatisfy({ $0.group != nil }),
-            Set(pods.compactMap(view.gangs.gang)).allSatisfy(view.hasLostMinimum)
-        {
-            return true
-        }
+        if Self.followGang(pods, for: reason, view) { return true }
         // An elastic gang may have grown during the notice, even onto the places that were kept for its successors.
         let whole: Set<PodGroupKey> = Set(pods.compactMap(view.gangs.gang)).filter(holds.awaitsMove)
         guard whole.allSatisfy({ view.holders(of: $0).isEmpty }) else { return false }
@@ -87,25 +82,34 @@ struct Moves: Sendable {
             !destinations.contains(where: view.scaleDowns.isReplaced),
             destinations.allSatisfy({ view.nodes[$0]?.drainSeconds == nil })
         else { return false }
-        guard Self.haveRoom(pods, for: reason, holds, view) else { return false }
         if case .moved(let gang) = reason { return self.forGangs.isMoving(for: gang, view.now) }
         guard let node = reason.vacatedNode else { return !view.launches.market.reclaiming.isEmpty }
         if view.scaleDowns[node]?.movesPods == true || view.interrupted.notices[node] != nil { return true }
         return view.nodes[node].map(view.isVacated) == true
     }
 
+    /// The rest of a gang follows the members that have exited during the notice.
+    private static func followGang(_ pods: [PodState], for reason: EvictionReason, _ view: ClusterView) -> Bool {
+        reason.vacatedNode != nil && pods.allSatisfy { $0.group != nil }
+            && Set(pods.compactMap(view.gangs.gang)).allSatisfy(view.hasLostMinimum)
+    }
+
     /// Whether the kept nodes still have what the successors request. Another scheduler may have put a pod there.
-    private static func haveRoom(
-        _ pods: [PodState], for reason: EvictionReason, _ holds: Holds, _ view: ClusterView
-    ) -> Bool {
+    ///
+    /// The pods of all reasons count together: they leave each other's places, and may need the same new one.
+    static func haveRoom(for eviction: Eviction, _ holds: Holds, _ view: ClusterView) -> Bool {
+        let moving: [EvictionReason: [PodState]] = Dictionary(grouping: eviction.filter(\.value.isMove), by: \.value)
+            .mapValues { $0.compactMap { view.pods[$0.key]?.state } }.filter { !Self.followGang($1, for: $0, view) }
+        let pods: [PodState] = moving.values.joined().sorted { $0.key < $1.key }
         // A saving is worth neither a preemption, nor a wait for pods that may never end.
-        let isSaving: Bool = Self.isSaving(reason, pods, view)
+        let isSaving: Bool = moving.allSatisfy { Self.isSaving($0, $1, view) }
         let moved: Set<PodKey> = Set(pods.map(\.key))
-        // A gang's members on other nodes go with the same move.
         let gangs: Set<PodGroupKey> = Set(pods.compactMap(view.gangs.gang))
-        func makesRoom(_ pod: ObservedPod) -> Bool {
-            view.isLeaving(pod) && (!isSaving || view.gangs.gang(of: pod.state).map(gangs.contains) == true)
+        // A single call is checked without the gang's other members, which go with the same move.
+        func isMovedMember(_ pod: PodState) -> Bool {
+            view.gangs.gang(of: pod).map { gangs.contains($0) && holds.destination(of: pod, in: $0) != nil } ?? false
         }
+        func makesRoom(_ pod: ObservedPod) -> Bool { view.isLeaving(pod) && (!isSaving || isMovedMember(pod.state)) }
         return Dictionary(grouping: pods) { holds.destination(of: $0, in: view.gangs.gang(of: $0)) }.allSatisfy {
             name, coming in
             guard let node = name.flatMap({ view.nodes[$0] }) else { return name == nil }
@@ -194,6 +198,13 @@ struct Moves: Sendable {
 }
 
 extension EvictionReason {
+    fileprivate var isMove: Bool {
+        switch self {
+        case .leavesSpot, .moved, .consolidated, .replaced: true
+        default: false
+        }
+    }
+
     /// The node that is given up after this move.
     var vacatedNode: NodeName? {
         if case .consolidated(let node) = self { node } else if case .replaced(let node) = self { node } else { nil }

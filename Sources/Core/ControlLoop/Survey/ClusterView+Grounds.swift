@@ -128,13 +128,13 @@ extension ClusterView {
         return successors.count == move.places.count && self.fits(successors, beside: neighbours)
     }
 
-    /// Whether successors of these pods fit on the node, with the devices of their claims. Pod affinity is ignored.
+    /// Whether successors of these pods fit on the node, with the devices of their claims. Ignores their rules about other pods.
     func fits(successorsOf pods: [PodState], on node: NodeName, beside neighbours: [ObservedPod]) -> Bool {
         let successors: [(pod: PodState, node: NodeName)] = pods.map { pod in
             var restarted: PodState = pod
             restarted.startAgain()
             var alone: PodState = PodDemand(restarted).podAlone
-            alone.key = pod.key
+            (alone.key, alone.labels) = (pod.key, pod.labels)
             return (alone, node)
         }
         return self.fits(successors, beside: neighbours)
