@@ -339,6 +339,7 @@ public struct ControlLoop: Sendable {
     private mutating func takeOver(_ now: Instant) {
         guard !self.isLeader else { return }
         self.isLeader = true
+        self.victimClaims = VictimClaims()
         self.analyses.forgetRequest()
         self.health.takeOver()
         if self.holdRecord.takeOver(now) { self.rescheduleCycleAfterRecall() }
