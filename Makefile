@@ -45,9 +45,9 @@ test-core: ## the tests of the pure modules, which build no foreign module
 
 transcripts: ## run the control loop's scenarios, with the smallest build (FILTER=text selects files by name)
 	$(SWIFT) build $(DEBUG_FLAGS) --product berth-loop
-	@files=$$(ls Tests/ControlLoopTests/Scenarios/*.txt | grep -iE -e '$(or $(FILTER),.)') || \
+	@cd Tests/ControlLoopTests/Scenarios && files=$$(ls *.txt | grep -iE -e '$(or $(notdir $(FILTER)),.)') || \
 		{ echo 'no file in Tests/ControlLoopTests/Scenarios matches $(FILTER)' >&2; exit 64; }; \
-		.build/debug/berth-loop transcripts $$files
+		'$(CURDIR)/.build/debug/berth-loop' transcripts $$files
 
 seeds: ## run two simulated clusters with the same build, or others: ARGS='--from 7 --seeds 1 --trace'
 	$(SWIFT) build $(DEBUG_FLAGS) --product berth-loop
