@@ -40,30 +40,40 @@ struct VictimClaimTests {
         #expect(Self.bound(world) == ["urgent"])
     }
 
-    @Test("leaves its node to the preemptor in a standby's plan too, by which the extender answers")
-    func standby() {
+    /// A standby that has seen the same as the leader of `world`, the last of it at 2,000 ms.
+    private static func standby() -> ControlLoop {
         var configuration = CapacityWorld.configuration(from: .controller)
-        configuration.servesExtender = true
-        var (victim, urgent) = (
-            PodState.claiming("victim", 2, on: "n", holding: [0, 1]), PodState.claiming("urgent", 4, priority: 10)
-        )
+        (configuration.servesExtender, configuration.storesHolds) = (true, true)
+        var victim = PodState.claiming("victim", 2, on: "n", holding: [0, 1])
+        var urgent = PodState.claiming("urgent", 4, priority: 10)
         (victim.isTerminating, urgent.nominatedNode) = (true, Self.node.name)
         var loop = ControlLoop(configuration: configuration)
-        func placed(after events: [Event], atMillis now: Int64) -> [String]? {
-            _ = loop.step(events, atMillis: now)
-            _ = loop.step([.tick], atMillis: now + 1000)
-            return loop.placements?.plan.assignments.map(\.pod.name)
-        }
         let cluster = ObservedCluster(nodes: [Self.node], pods: [victim, urgent].map(Self.observed))
-        #expect(placed(after: [.observed(cluster)], atMillis: 0) == [])
+        _ = loop.step([.observed(cluster)], atMillis: 0)
+        _ = loop.step([.tick], atMillis: 1000)
         var held = Self.node
         held.heldClaims = [HeldClaim(name: "ml/victim-gpu", devices: victim.claimedDevices)]
-        let events: [Event] = [
-            .podRemoved(victim.key, uid: "victim"), .nodeChanged(held),
-            .podChanged(Self.observed(.claiming("small", 2))),
-        ]
-        #expect(placed(after: events, atMillis: 2000) == [])
-        #expect(placed(after: [.nodeChanged(Self.node)], atMillis: 4000) == ["urgent"])
+        let small = Self.observed(.claiming("small", 2))
+        _ = loop.step([.podRemoved(victim.key, uid: "victim"), .nodeChanged(held), .podChanged(small)], atMillis: 2000)
+        _ = loop.step([.tick], atMillis: 3000)
+        return loop
+    }
+
+    @Test("leaves its node to the preemptor in a standby's plan too, by which the extender answers")
+    func standbyPlan() {
+        var loop = Self.standby()
+        #expect(loop.placements?.plan.assignments.map(\.pod.name) == [])
+        _ = loop.step([.nodeChanged(Self.node)], atMillis: 4000)
+        #expect(loop.placements?.plan.assignments.map(\.pod.name) == ["urgent"])
+    }
+
+    @Test("leaves no deadline in the past when the standby takes over")
+    func takeOver() throws {
+        var loop = Self.standby()
+        _ = loop.step([.leadershipGained], atMillis: 6500)
+        _ = loop.step([.tick], atMillis: 8100)
+        let next = try #require(loop.nextDeadlineMillis)
+        #expect(next > 8100)
     }
 
     @Test("holds back the analysis, which would buy a node for the preemptor")
