@@ -131,6 +131,17 @@ struct AwaitedPodTests {
         #expect(try cluster.plan().placedNames.sorted() == ["a-0", "a-1", "b-0"])
     }
 
+    @Test("a further member of a running gang takes its bought node, and leaves the other one to its buyer")
+    func extraMemberOnBoughtNode() throws {
+        var cluster = QueuedCluster(nodes: 3)
+        self.addGang("a", on: ["n0"], waiting: 1, to: &cluster) { $0.priority = 10 }
+        (cluster.groups[0].minMember, cluster.pods[1].boughtNode) = (1, NodeName("n2"))
+        let bought = StandIn(for: .gang(cluster.groups[0].key), because: .newNodes)
+        cluster.pods.append(cluster.pods[1].standingIn(bought, number: 0, on: NodeName("n2"), cluster.policy))
+        cluster.wait("single", 8, hours: 0) { $0.boughtNode = NodeName("n1") }
+        #expect(try cluster.plan().assignments.map { "\($0.pod.name) \($0.node)" }.sorted() == ["a-0 n2", "single n1"])
+    }
+
     @Test(
         "a loan ends soon after the borrower's own estimate, in case the awaited pods end early",
         arguments: [nil, 72_000])

@@ -52,6 +52,10 @@ extension PlanningCycle {
             let own: [NodeHolds.Hold] = self.standInHolds(of: unit)
             var nodes: NodeBitset = self.boughtNodes(of: [unit])
             for node in own.flatMap(\.nodes) { nodes.insert(node) }
+            // The search finds no place for further members unless it may use the nodes of the running ones.
+            if case .group(let top) = unit.subject, !unit.isBegun {
+                for node in self.state.groups.pods(below: top).compactMap(self.state.node(of:)) { nodes.insert(node) }
+            }
             let allowed: NodeBitset = self.confining(nodes, for: unit)
             return self.lifting(own) { $0.placeWhole(unit, on: allowed) }
         }
