@@ -215,6 +215,28 @@ struct RealNodeTests {
         #expect(Self.purchases(world) == [])
     }
 
+    @Test("that port is learned from another zone if the newest node still lacks the DaemonSet's pod")
+    func portOfOtherZone() {
+        var pool = CapacityWorld.pool()
+        pool.daemons = [Self.agent]
+        let nodes = [("m1", CapacityWorld.spot), ("m2", CapacityWorld.onDemand)].map { name, offering in
+            Self.node(name) {
+                $0.labels[NodePool.label] = "gpus"
+                $0.labels["node.kubernetes.io/instance-type"] = offering.instanceType
+                $0.labels["topology.kubernetes.io/zone"] = offering.zone
+            }
+        }
+        var agent = ObservedPod(state: Self.agent, uid: "agent", version: 1, mechanism: .scheduler)
+        agent.state.schedulingPhase = .bound(nodes[0].name)
+        agent.state.constraints.hostPorts = [HostPort(port: 9400)]
+        var (running, waiting) = (Self.pod("a"), Self.pod("b"))
+        running.state.schedulingPhase = .bound(nodes[1].name)
+        waiting.state.constraints.hostPorts = agent.state.constraints.hostPorts
+        var world = CapacityWorld(nodes: nodes, pods: [agent, running, waiting], pool: pool)
+        world.pass(10_000)
+        #expect(Self.purchases(world) == [])
+    }
+
     @Test("that port stays taken while the node of a deleted machine remains without its pods")
     func portOfDeletedMachine() {
         var world = Self.withUnknownAgent(port: 9400)

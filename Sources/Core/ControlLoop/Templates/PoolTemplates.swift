@@ -231,8 +231,10 @@ struct PoolTemplates: Sendable {
         }
         for label in pool.openLabels { offering.template.labels[label.key] = nil }
         var owned = pool.daemons(on: offering.template).reduce(into: OwnedPods()) { $0.add($1) }
-        // While the newest node starts, it may lack pods that nodes in other zones have.
-        for node in likes where like?.isSettled == false || node == like { owned.formMaximum(node.owned) }
+        // The newest node may lack pods that nodes in other zones have: while it starts, or if they come late.
+        let mayLackPods: Bool =
+            like.map { !$0.isSettled || $0.owned.requests[.pods] < pool.daemons(on: $0.node).count } ?? false
+        for node in likes where mayLackPods || node == like { owned.formMaximum(node.owned) }
         if likes.isEmpty {
             // Host ports that no DaemonSet declares were added by a webhook or belong to static pods. They are expected
             // on every instance type of the pool.
