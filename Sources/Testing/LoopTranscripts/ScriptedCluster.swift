@@ -213,7 +213,8 @@ struct ScriptedCluster: LoopWorld {
         if line.flag("host-port") { state.constraints.hostPorts = [HostPort(port: 9100)] }
         if line.flag("repeats") { state.stopCost = StopCost(.noCheckpoints) }
         if let count = try line.count("retries") {
-            state.jobRetries = JobRetries(job: state.controller.name, evictionsLeft: count)
+            let lost: Int = try line.count("lost-retries") ?? 0
+            state.jobRetries = JobRetries(job: state.controller.name, evictionsLeft: count, lossCount: lost)
         }
         if line.flag("suspends") { state.stopCost.suspension = state.group == nil ? .ofOnePod : .ofGang }
         if line.flag("bare") { state.stopCost = StopCost(.noController) }
@@ -232,6 +233,7 @@ struct ScriptedCluster: LoopWorld {
         }
         var pod = ObservedPod(
             state: state, uid: "uid-\(self.version)", version: 0, mechanism: line.flag("gated") ? .gate : .binding)
+        if line.flag("ordinary") { pod.mechanism = .scheduler }
         if line.flag("guarded") { self.guarded.insert(state.key) }
         if line.flag("lingers") { self.lingeringPods.insert(state.key) }
         if let gang = try line.value("launches") {

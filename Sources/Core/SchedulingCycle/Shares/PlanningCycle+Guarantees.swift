@@ -248,13 +248,14 @@ extension PlanningCycle {
         guard self.scopes().count > 1, !unit.isNominated, self.obstacleToRecall(of: unit, [:]) == nil else {
             return false
         }
+        var open: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
+        guard PreemptionSearch.fits(unit.subject, on: &self.state, among: open) else { return false }
         // The running pods of its Job share its retries, so a loan may still be refused.
-        let refused: [NodeBitset?] = zip(self.scopes(), shares).filter {
-            !self.refusals(ofLoansTo: [unit], $0.1).isEmpty
+        let allowed: [NodeBitset?] = zip(self.scopes(), shares).filter {
+            self.refusals(ofLoansTo: [unit], $0.1, makesExceptions: false).isEmpty
         }.map(\.0.nodes)
-        let open: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { node in
-            !reserved.contains(node) && refused.allSatisfy { $0?.contains(node) == false }
-        }
+        if allowed.count == shares.count { return true }
+        open.formIntersection(self.union(of: allowed))
         return PreemptionSearch.fits(unit.subject, on: &self.state, among: open)
     }
 

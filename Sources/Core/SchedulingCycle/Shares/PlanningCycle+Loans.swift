@@ -38,11 +38,14 @@ extension PlanningCycle {
                 self.refuseLoan(to: unit, refusal)
                 continue
             }
-            let nodes: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { node in
-                sets.contains { $0?.contains(node) ?? true }
-            }
+            let nodes: NodeBitset = self.union(of: sets)
             self.guarantees.confined[unit.subject] = Confinement(modelNodes: nodes, nodes: nodes, refusal: refusal)
         }
+    }
+
+    /// - Parameter sets: Nil stands for all nodes.
+    func union(of sets: [NodeBitset?]) -> NodeBitset {
+        NodeBitset(capacity: self.state.nodeCount) { node in sets.contains { $0?.contains(node) ?? true } }
     }
 
     /// Gives the units that may use only some GPU models their turn. They reserve only once overdue, and do not backfill.
@@ -96,8 +99,10 @@ extension PlanningCycle {
     }
 
     /// The units that may not start on the GPUs that these shares count.
+    ///
+    /// - Parameter makesExceptions: For brief jobs and last tries. These end as soon as an owner is owed its guarantee.
     mutating func refusals(
-        ofLoansTo units: [DemandUnit], _ before: OwnerShares
+        ofLoansTo units: [DemandUnit], _ before: OwnerShares, makesExceptions: Bool = true
     ) -> [DemandUnit.Subject: LoanRefusal] {
         var jobPodCounts = before.podCountByJob
         var obstacles: [DemandUnit.Subject: Protection] = [:]
@@ -106,7 +111,8 @@ extension PlanningCycle {
         let owed: Set<String> = Set(owners.filter { $0.value >= units.first?.priority ?? .max }.keys)
         let brief: Set<DemandUnit.Subject> = Set(
             units.filter { $0.pods.allSatisfy { self.snapshot.pods[$0].isBriefJob } }.map(\.subject))
-        for unit in units where !(brief.contains(unit.subject) && owed.isSubset(of: [unit.ticket.owner])) {
+        for unit in units {
+            if makesExceptions, brief.contains(unit.subject), owed.isSubset(of: [unit.ticket.owner]) { continue }
             obstacles[unit.subject] = self.obstacleToRecall(of: unit, jobPodCounts)
             for pod in unit.pods { jobPodCounts[self.snapshot.pods[pod].controller, default: 0] += 1 }
         }
@@ -170,7 +176,7 @@ extension PlanningCycle {
             guard
                 total > 0 && shares.unguaranteed(of: total) == total
                     || shares.spares(needed + max(0, awaited), for: owner, of: total)
-                    || owed.isEmpty && self.isFormerBorrower(unit, jobPodCounts)
+                    || makesExceptions && owed.isEmpty && self.isFormerBorrower(unit, jobPodCounts)
             else {
                 let most: Int = shares.guarantee(of: owner) + shares.unguaranteed(of: total)
                 found[unit.subject] = LoanRefusal(hasBudget: obstacles[unit.subject] == .budget, mostThousandths: most)
