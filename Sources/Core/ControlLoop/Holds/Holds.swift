@@ -169,8 +169,8 @@ struct Holds: Sendable {
         guard !self.successors.isEmpty, case let standIn = Self.moved(pod, gang), var moved = self.successors[standIn]
         else { return nil }
         let stopped: Int? = moved.firstIndex { $0.runningPod(pods) == nil }
-        // A further pod of a job is no successor. If it fills the destination, the move is cancelled.
-        if stopped == nil, gang == nil, pod.replica == nil { return nil }
+        // A further pod of a job or gang is no successor. If it fills the destination, the move is cancelled.
+        if stopped == nil, pod.replica == nil { return nil }
         var index: Int = moved.firstIndex { $0.node == node } ?? stopped ?? 0
         // A replica that has yet to move gets the place that this pod has left unused.
         if let stopped, moved[index].runningPod(pods) != nil {

@@ -98,7 +98,8 @@ struct Moves: Sendable {
     ///
     /// The pods of all reasons count together: they leave each other's places, and may need the same new one.
     static func haveRoom(for eviction: Eviction, _ holds: Holds, _ view: ClusterView) -> Bool {
-        let moving: [EvictionReason: [PodState]] = Dictionary(grouping: eviction.filter(\.value.isMove), by: \.value)
+        let moves: Eviction = eviction.filter { view.cause(of: $0.value) == .move }
+        let moving: [EvictionReason: [PodState]] = Dictionary(grouping: moves, by: \.value)
             .mapValues { $0.compactMap { view.pods[$0.key]?.state } }.filter { !Self.followGang($1, for: $0, view) }
         let pods: [PodState] = moving.values.joined().sorted { $0.key < $1.key }
         // A saving is worth neither a preemption, nor a wait for pods that may never end.
@@ -198,13 +199,6 @@ struct Moves: Sendable {
 }
 
 extension EvictionReason {
-    fileprivate var isMove: Bool {
-        switch self {
-        case .leavesSpot, .moved, .consolidated, .replaced: true
-        default: false
-        }
-    }
-
     /// The node that is given up after this move.
     var vacatedNode: NodeName? {
         if case .consolidated(let node) = self { node } else if case .replaced(let node) = self { node } else { nil }

@@ -128,7 +128,9 @@ extension ClusterView {
         return successors.count == move.places.count && self.fits(successors, beside: neighbours)
     }
 
-    /// Whether successors of these pods fit on the node, with the devices of their claims. Ignores their rules about other pods.
+    /// Whether successors of these pods fit on the node, with the devices of their claims.
+    ///
+    /// Their rules about other pods are ignored.
     func fits(successorsOf pods: [PodState], on node: NodeName, beside neighbours: [ObservedPod]) -> Bool {
         let successors: [(pod: PodState, node: NodeName)] = pods.map { pod in
             var restarted: PodState = pod
