@@ -215,8 +215,10 @@ struct RealNodeTests {
         #expect(Self.purchases(world) == [])
     }
 
-    @Test("that port is learned from another zone if the newest node still lacks the DaemonSet's pod")
-    func portOfOtherZone() {
+    @Test(
+        "that port is learned from another zone if the newest node still lacks the DaemonSet's pod",
+        arguments: [false, true])
+    func portOfOtherZone(hasStaticPods: Bool) {
         var pool = CapacityWorld.pool()
         pool.daemons = [Self.agent]
         let nodes = [("m1", CapacityWorld.spot), ("m2", CapacityWorld.onDemand)].map { name, offering in
@@ -232,7 +234,13 @@ struct RealNodeTests {
         var (running, waiting) = (Self.pod("a"), Self.pod("b"))
         running.state.schedulingPhase = .bound(nodes[1].name)
         waiting.state.constraints.hostPorts = agent.state.constraints.hostPorts
-        var world = CapacityWorld(nodes: nodes, pods: [agent, running, waiting], pool: pool)
+        let proxies = (hasStaticPods ? nodes : []).map { node in
+            var proxy = PodState.gpu("kube-proxy-\(node.name.rawValue)", count: 0)
+            (proxy.isDaemonOrStaticPod, proxy.controllerName) = (true, node.name.rawValue)
+            proxy.schedulingPhase = .bound(node.name)
+            return ObservedPod(state: proxy, uid: proxy.key.name, version: 1, mechanism: .scheduler)
+        }
+        var world = CapacityWorld(nodes: nodes, pods: [agent, running, waiting] + proxies, pool: pool)
         world.pass(10_000)
         #expect(Self.purchases(world) == [])
     }

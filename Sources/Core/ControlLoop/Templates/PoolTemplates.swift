@@ -110,8 +110,8 @@ struct PoolTemplates: Sendable {
     ///
     /// - Parameter most: The largest requests of each kind.
     private func withAllDaemons(_ node: SeenNode, _ most: [SeenNode.Kind: OwnedPods]) -> SeenNode {
-        guard let known = most[node.kind], node.owned.requests[.pods] < known.requests[.pods],
-            node.owned.requests[.pods] < self.pool(named: node.kind.pool)?.daemons(on: node.node).count ?? 0
+        guard let known = most[node.kind], node.owned.daemonCount < known.daemonCount,
+            node.owned.daemonCount < self.pool(named: node.kind.pool)?.daemons(on: node.node).count ?? 0
         else { return node }
         var node: SeenNode = node
         node.owned = known
@@ -233,7 +233,7 @@ struct PoolTemplates: Sendable {
         var owned = pool.daemons(on: offering.template).reduce(into: OwnedPods()) { $0.add($1) }
         // The newest node may lack pods that nodes in other zones have: while it starts, or if they come late.
         let mayLackPods: Bool =
-            like.map { !$0.isSettled || $0.owned.requests[.pods] < pool.daemons(on: $0.node).count } ?? false
+            like.map { !$0.isSettled || $0.owned.daemonCount < pool.daemons(on: $0.node).count } ?? false
         for node in likes where mayLackPods || node == like { owned.formMaximum(node.owned) }
         if likes.isEmpty {
             // Host ports that no DaemonSet declares were added by a webhook or belong to static pods. They are expected

@@ -77,15 +77,20 @@ struct OwnedPods: Hashable {
     /// The summed requests. The resource `pods` holds the number of pods.
     var requests = ResourceAmounts()
     var ports: Set<HostPort> = []
+    /// How many of the pods belong to DaemonSets.
+    private(set) var daemonCount: Int = 0
 
     mutating func add(_ pod: PodState) {
         self.requests.addPod(pod)
+        // A static pod's controller is its node.
+        if pod.node == nil || pod.controllerName != pod.node?.rawValue { self.daemonCount += 1 }
         if pod.hasHostPorts { self.ports.formUnion(pod.constraints.hostPorts) }
     }
 
     mutating func formMaximum(_ other: OwnedPods) {
         self.requests.formMaximum(other.requests)
         self.ports.formUnion(other.ports)
+        self.daemonCount = max(self.daemonCount, other.daemonCount)
     }
 }
 
