@@ -142,6 +142,20 @@ struct AwaitedPodTests {
         #expect(try cluster.plan().assignments.map { "\($0.pod.name) \($0.node)" }.sorted() == ["a-0 n2", "single n1"])
     }
 
+    @Test("that member leaves alone what a preemptor has freed beside its running member")
+    func extraMemberBesidePreemptor() throws {
+        var cluster = QueuedCluster(nodes: 2)
+        let key = PodGroupKey(namespace: "ml", name: "a")
+        cluster.groups.append(PodGroup(key: key, minMember: 1))
+        cluster.run("running", 4, on: "n0") { $0.group = key }
+        cluster.wait("further", 4, hours: 0) { ($0.group, $0.boughtNode) = (key, NodeName("n1")) }
+        cluster.wait("preemptor", 4, hours: 0) { $0.nominatedNode = NodeName("n0") }
+        #expect(
+            try cluster.plan().assignments.map { "\($0.pod.name) \($0.node)" }.sorted() == [
+                "further n1", "preemptor n0",
+            ])
+    }
+
     @Test(
         "a loan ends soon after the borrower's own estimate, in case the awaited pods end early",
         arguments: [nil, 72_000])

@@ -14,15 +14,18 @@ extension PlanningCycle {
             self.refuseLoans(to: first.filter(self.isBoundByGuarantees))
             first.removeAll { self.guarantees.refused[$0.subject] != nil || self.hasStarted($0) }
         }
+        let reserved: NodeBitset = self.reservedNodes(of: units.filter { $0.isNominated && !$0.hasBoughtNode })
         // A service without replicas takes the first node that comes.
-        let dark: [DemandUnit] = first.filter { $0.ticket.loss == .last && !self.placeOnBoughtNodes($0) }
+        let dark: [DemandUnit] = first.filter {
+            $0.ticket.loss == .last && !self.placeOnBoughtNodes($0, sparing: reserved)
+        }
         if !dark.isEmpty, case let passage = self.passage(past: first, among: units) {
             for unit in dark { _ = self.pass(unit, passage) }
         }
         // A gang chooses among its nodes, so it could take the part of one that is meant for a single pod.
         for unit in first.filter({ $0.singlePod != nil }) + first.filter({ $0.singlePod == nil })
         where unit.ticket.loss != .last {
-            _ = self.placeOnBoughtNodes(unit)
+            _ = self.placeOnBoughtNodes(unit, sparing: reserved)
         }
         return units.filter { !self.hasStarted($0) && self.guarantees.refused[$0.subject] == nil }[...]
     }
@@ -46,15 +49,18 @@ extension PlanningCycle {
         return allowed
     }
 
-    private mutating func placeOnBoughtNodes(_ unit: DemandUnit) -> Bool {
+    /// - Parameter reserved: Nodes that are kept for other work. The unit uses one only if it is also its own.
+    private mutating func placeOnBoughtNodes(_ unit: DemandUnit, sparing reserved: NodeBitset) -> Bool {
         guard unit.hasBoughtNode else { return false }
         guard let pod = unit.singlePod else {
             let own: [NodeHolds.Hold] = self.standInHolds(of: unit)
             var nodes: NodeBitset = self.boughtNodes(of: [unit])
             for node in own.flatMap(\.nodes) { nodes.insert(node) }
             // The search finds no place for further members unless it may use the nodes of the running ones.
+            // A gang below its minimum has its turn next, on all nodes.
             if case .group(let top) = unit.subject, !unit.isBegun {
-                for node in self.state.groups.pods(below: top).compactMap(self.state.node(of:)) { nodes.insert(node) }
+                let running: [Int] = self.state.groups.pods(below: top).compactMap(self.state.node(of:))
+                for node in running where !reserved.contains(node) { nodes.insert(node) }
             }
             let allowed: NodeBitset = self.confining(nodes, for: unit)
             return self.lifting(own) { $0.placeWhole(unit, on: allowed) }
