@@ -73,7 +73,7 @@ extension PlanningCycle {
                 let open: NodeBitset? = self.nodes(for: unit, behind: reserving[unit.ticket.owner] ?? [])
                 let choices: [NodeBitset?] = scopes.map { $0.nodes.intersection(open) }
                 guard self.serve(guaranteed: unit, on: choices, sparing: reserved, shares) else {
-                    if self.rules.reclaimSeconds(of: unit.ticket) ?? .max <= self.rules.now {
+                    if self.isTakeBackDue(for: unit) {
                         self.guarantees.owedOwners.merge([unit.ticket.owner: unit.priority], uniquingKeysWith: max)
                     }
                     return false
@@ -250,13 +250,18 @@ extension PlanningCycle {
         }
         var open: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
         guard PreemptionSearch.fits(unit.subject, on: &self.state, among: open) else { return false }
+        let isOwed: Bool = self.isTakeBackDue(for: unit)
         // The running pods of its Job share its retries, so a loan may still be refused.
         let allowed: [NodeBitset?] = zip(self.scopes(), shares).filter {
-            self.refusals(ofLoansTo: [unit], $0.1, makesExceptions: false).isEmpty
+            self.refusals(ofLoansTo: [unit], $0.1, lendsForLastTries: !isOwed).isEmpty
         }.map(\.0.nodes)
         if allowed.count == shares.count { return true }
         open.formIntersection(self.union(of: allowed))
         return PreemptionSearch.fits(unit.subject, on: &self.state, among: open)
+    }
+
+    private func isTakeBackDue(for unit: DemandUnit) -> Bool {
+        self.rules.reclaimSeconds(of: unit.ticket) ?? .max <= self.rules.now
     }
 
     /// Evicts the cheapest borrowers whose capacity lets the unit start on these nodes.

@@ -100,9 +100,9 @@ extension PlanningCycle {
 
     /// The units that may not start on the GPUs that these shares count.
     ///
-    /// - Parameter makesExceptions: For brief jobs and last tries. These end as soon as an owner is owed its guarantee.
+    /// - Parameter lendsForLastTries: False if an owner is about to be owed its guarantee, which ends such loans.
     mutating func refusals(
-        ofLoansTo units: [DemandUnit], _ before: OwnerShares, makesExceptions: Bool = true
+        ofLoansTo units: [DemandUnit], _ before: OwnerShares, lendsForLastTries: Bool = true
     ) -> [DemandUnit.Subject: LoanRefusal] {
         var jobPodCounts = before.podCountByJob
         var obstacles: [DemandUnit.Subject: Protection] = [:]
@@ -111,8 +111,7 @@ extension PlanningCycle {
         let owed: Set<String> = Set(owners.filter { $0.value >= units.first?.priority ?? .max }.keys)
         let brief: Set<DemandUnit.Subject> = Set(
             units.filter { $0.pods.allSatisfy { self.snapshot.pods[$0].isBriefJob } }.map(\.subject))
-        for unit in units {
-            if makesExceptions, brief.contains(unit.subject), owed.isSubset(of: [unit.ticket.owner]) { continue }
+        for unit in units where !(brief.contains(unit.subject) && owed.isSubset(of: [unit.ticket.owner])) {
             obstacles[unit.subject] = self.obstacleToRecall(of: unit, jobPodCounts)
             for pod in unit.pods { jobPodCounts[self.snapshot.pods[pod].controller, default: 0] += 1 }
         }
@@ -176,7 +175,7 @@ extension PlanningCycle {
             guard
                 total > 0 && shares.unguaranteed(of: total) == total
                     || shares.spares(needed + max(0, awaited), for: owner, of: total)
-                    || makesExceptions && owed.isEmpty && self.isFormerBorrower(unit, jobPodCounts)
+                    || lendsForLastTries && owed.isEmpty && self.isFormerBorrower(unit, jobPodCounts)
             else {
                 let most: Int = shares.guarantee(of: owner) + shares.unguaranteed(of: total)
                 found[unit.subject] = LoanRefusal(hasBudget: obstacles[unit.subject] == .budget, mostThousandths: most)
