@@ -58,12 +58,14 @@ extension PlanningCycle {
             for node in own.flatMap(\.nodes) { nodes.insert(node) }
             // The search finds no place for further members unless it may use the nodes of the running ones.
             // A gang below its minimum has its turn next, on all nodes.
+            var closed: [Int] = []
             if case .group(let top) = unit.subject, !unit.isBegun {
                 let running: [Int] = self.state.groups.pods(below: top).compactMap(self.state.node(of:))
-                for node in running where !reserved.contains(node) { nodes.insert(node) }
+                closed = running.filter { reserved.contains($0) && !nodes.contains($0) }
+                for node in running { nodes.insert(node) }
             }
             let allowed: NodeBitset = self.confining(nodes, for: unit)
-            return self.lifting(own) { $0.placeWhole(unit, on: allowed) }
+            return self.lifting(own) { $0.placeWhole(unit, on: allowed, unlessOn: closed) }
         }
         guard let node = self.snapshot.pods[pod].boughtNode.flatMap(self.snapshot.nodeIndex),
             self.guarantees.confined[unit.subject]?.nodes.contains(node) ?? true,
