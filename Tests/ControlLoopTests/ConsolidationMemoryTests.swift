@@ -50,6 +50,25 @@ struct ConsolidationMemoryTests {
         #expect(!world.briefs.contains("taint m2 berth.dev/giving-back"))
     }
 
+    @Test("replicas that share a claim stay, because no successor could start in its turn", arguments: [false, true])
+    func replicasWithSharedClaim(isShared: Bool) {
+        let pods = (0..<2).map { index in
+            var state = PodState.claiming("r\(index)", 1, on: "m1", holding: [isShared ? 0 : index])
+            state.constraints.deviceClaims[0].sharedName = isShared ? "ml/shared" : "ml/own-\(index)"
+            (state.stopCost, state.controllerName) = (StopCost(.replica), "web")
+            state.replica = Replica(service: ServiceKey(namespace: "ml", name: "Deployment/web"), isReady: true)
+            return ObservedPod(state: state, uid: state.key.name, version: 1, mechanism: .binding)
+        }
+        let claims = [Self.claim("m1", CapacityWorld.onDemand), Self.claim("m2", CapacityWorld.spot, replaces: "m1")]
+        var nodes = ["m1", "m2"].map { CapacityWorld.node($0) }
+        for index in nodes.indices { nodes[index].claimableDevices = .gpus(2) }
+        var world = CapacityWorld(
+            nodes: nodes, pods: pods, claims: claims,
+            machines: claims.map { .init(id: $0.machines[0].id, offering: $0.offering, token: $0.token) })
+        world.pass(70_000)
+        #expect(world.briefs.contains("taint m1 berth.dev/interruption") == !isShared, "\(world.briefs)")
+    }
+
     enum Mishap: CaseIterable { case none, deviceLost, deviceClaimed }
 
     @Test("a job stays if its destination loses a claimable device during the notice", arguments: Mishap.allCases)

@@ -40,7 +40,7 @@ extension MoveObstacle {
         case .protected(.retries): "its Job has too few retries left for a move and one crash"
         case .protected(.budget): "its PodDisruptionBudget allows too few evictions"
         case .protected(.impliedBudget): "its service has too few other ready replicas"
-        case .cannotLeave: "its affinity names its node, or its eviction was refused lately"
+        case .cannotLeave: "its affinity or a shared claim ties it to its node, or its eviction was refused lately"
         case .finishesFirst:
             "it would repeat its work, so it may finish first; if it resumes, annotate it with \(StopCost.checkpointLine)"
         case .keptNode: "a node of its workload has an annotation that forbids disruption"

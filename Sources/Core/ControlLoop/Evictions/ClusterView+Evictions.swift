@@ -83,7 +83,21 @@ extension ClusterView {
         let count: Int = self.decisions.refusals[key]?.evictionCount ?? 0
         let restMillis: Int64 = isDrained && count < 4 ? 0 : self.configuration.restMillis
         let refusal: Instant? = count > 0 ? self.decisions.refusals[key]?.untilMillis : nil
-        return !pod.isPinnedByOwner && refusal.map { self.now >= $0 + restMillis } ?? true
+        return !pod.isPinnedByOwner && !self.isReplicaSharingClaim(pod, on: node)
+            && refusal.map { self.now >= $0 + restMillis } ?? true
+    }
+
+    /// Replicas move in turns, and a claim's devices stay on their node until its last pod has gone.
+    private func isReplicaSharingClaim(_ pod: ObservedPod, on node: NodeName) -> Bool {
+        guard pod.replica != nil, pod.state.claimsDevices else { return false }
+        let names: [String] = pod.state.constraints.deviceClaims.compactMap(\.sharedName)
+        let gang: PodGroupKey? = self.gangs.gang(of: pod.state)
+        return !names.isEmpty
+            && self.pods(on: node).map(\.state).contains { other in
+                other.key != pod.state.key && !other.isTerminating
+                    && (gang == nil || self.gangs.gang(of: other) != gang)
+                    && other.constraints.deviceClaims.contains { $0.sharedName.map(names.contains) ?? false }
+            }
     }
 
     /// Whether the pods' work goes on if all of them are evicted, whatever the budgets allow now.

@@ -5,7 +5,7 @@ package enum MoveObstacle: Hashable, Sendable {
     }
 
     case protected(Protection)
-    /// The pod's affinity names its node, or the API server has refused its eviction lately.
+    /// The pod's affinity names its node, it is a replica that shares a claim, or its eviction was refused lately.
     case cannotLeave
     /// The job has no checkpoints, so it may finish on its drifted node.
     case finishesFirst
