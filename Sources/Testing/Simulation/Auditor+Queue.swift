@@ -44,7 +44,8 @@ extension Auditor {
                 let claimedCount: Int = others.reduce(standIn.deviceCount) { $0 + $1.claimedDevices.count }
                 if standIn.claimsDevices, claimedCount > node.claimableDevices?.devices.count ?? 0 { continue }
                 let waitingCount: Int? = held.workload.gang.flatMap { Self.extraPendingCount(of: $0, in: placements) }
-                if let waitingCount, waitingCount > 0 ? pod.group != nil : held.cause == .lostMember { continue }
+                let endsWithStart: Bool = held.cause == .lostMember || held.cause == .newNodes
+                if let waitingCount, waitingCount > 0 ? pod.group != nil : endsWithStart { continue }
                 if held.cause == .lostMember, Self.takesBack(pod, from: standIn, in: placements, policy) { continue }
                 if Self.backfills(pod, on: name, for: held, in: placements) { continue }
                 if held.cause == .newNodes {
