@@ -125,7 +125,8 @@ extension ChaosWorld {
         for trial in output.evictionTrials { self.note("replica \(index) tries \(trial.id) \(trial.kind.brief)") }
         self.send(output.evictionTrials, from: index)
         if !poolActions.isEmpty {
-            self.auditor.machineUse.noteOrders(poolActions, of: self.replicas[index], atMillis: self.now)
+            self.auditor.machineUse.noteOrders(
+                poolActions, of: self.replicas[index], noticedNodes: self.auditor.noticedNodes, atMillis: self.now)
             if self.month != nil { self.noteMonthlyAllowance(for: self.replicas[index].newClaims(in: poolActions)) }
             self.auditor.checkPurchases(poolActions, of: self.replicas[index], self)
             self.auditor.checkRequestPurchases(poolActions, of: self.replicas[index], self)

@@ -13,6 +13,8 @@ struct MachineUse {
         let pods: [PodKey]
         let isReplacementOrSpare: Bool
         let purpose: Census.PurchasePurpose
+        /// The nodes whose pods were about to be evicted.
+        let noticedNodes: Set<NodeName>
     }
 
     private var orders: [String: Order] = [:]
@@ -50,7 +52,9 @@ struct MachineUse {
         "node that gets its",
     ]
 
-    mutating func noteOrders(_ actions: [PoolAction], of replica: SimulatedReplica, atMillis now: Int64) {
+    mutating func noteOrders(
+        _ actions: [PoolAction], of replica: SimulatedReplica, noticedNodes: Set<NodeName>, atMillis now: Int64
+    ) {
         guard let published = replica.loop.published else { return }
         for claim in replica.newClaims(in: actions) {
             let purchases: [Purchase] = published.purchases?.purchases.filter { $0.offering == claim.offering } ?? []
@@ -61,7 +65,7 @@ struct MachineUse {
                 knownPods: Set(published.snapshot.pods.map(\.key)), assumedNodes: assumed,
                 pods: purchases.filter { $0.group == claim.group }.flatMap(\.pods),
                 isReplacementOrSpare: claim.replaces != nil || purchases.contains(where: \.isForSpares),
-                purpose: Census.PurchasePurpose(claim, among: purchases))
+                purpose: Census.PurchasePurpose(claim, among: purchases), noticedNodes: noticedNodes)
         }
     }
 
@@ -128,6 +132,17 @@ struct MachineUse {
         }
     }
 
+    /// Whether the order's pods lack the share of their team that a repair would have freed, had its node not recovered.
+    private func hasMissedShare(_ order: Order, _ world: ChaosWorld) -> Bool {
+        let waiting: [PodState] = order.pods.compactMap { world.store.pods[$0]?.state }.filter { $0.node == nil }
+        let recovered: Set<NodeName> = order.noticedNodes.filter { self.recoveryMillis[$0] ?? .min >= order.millis }
+        guard !waiting.isEmpty, !recovered.isEmpty, case var shares = world.teamShares,
+            shares.borrowsEverywhere(waiting)
+        else { return false }
+        shares.holders.removeAll { $0.node.map(recovered.contains) ?? false }
+        return !shares.borrowsEverywhere(waiting)
+    }
+
     /// Whether a pod of the order runs where the buyer had placed another pod, just before it stopped leading.
     private static func hasReplacedLostPlacement(_ order: Order, _ world: ChaosWorld) -> Bool {
         let used: Set<NodeName> = Set(order.pods.compactMap { world.store.pods[$0]?.state.node })
@@ -184,7 +199,8 @@ struct MachineUse {
     }
 
     /// Whether pods have got other machines in place of the order's: those of a lower priority, those for moving
-    /// their siblings, or those that an abandoned launch brought at about that time. Each pod explains one unused machine. A gang's member explains all that were bought for the gang.
+    /// their siblings, or those that an abandoned launch brought at about that time. Each pod explains one unused
+    /// machine. A gang's member explains all that were bought for the gang.
     ///
     /// - Parameter token: That of the machine that ends.
     private func hasOtherMachines(_ order: Order, token: String, _ world: ChaosWorld) -> Bool {
@@ -228,6 +244,7 @@ struct MachineUse {
         guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded,
             !hasLaterWork, !Self.hasFilledGap(order, world), !Self.hasReplacedLostPlacement(order, world),
             !self.hasRecoveryOrDenial(order, world), !self.hasMissedLabel(order, world),
+            !self.hasMissedShare(order, world),
             !self.hasLostMachine(order, world), !self.hasOtherMachines(order, token: machine.token, world)
         else { return nil }
         let fate: String = order.pods.allSatisfy { self.startMillis[$0] != nil } ? "had other nodes" : "did not start"
