@@ -79,6 +79,16 @@ struct NodeLaunchesTests {
         #expect(self.launches.lists.due(60_000) == ["gpus"])
     }
 
+    @Test("a launch that gets a machine which was lost meanwhile is followed by a list")
+    mutating func returnedForOtherLaunch() throws {
+        let claim = try self.buyTwo()
+        self.launches.lose(self.machine, of: "old", Self.view(at: 1000), &self.outbox)
+        self.launches.lists = PoolLists()
+        self.launches.launched(claim, .launched([self.machine, MachineID("m2")]), Self.view(at: 2000), &self.outbox)
+        #expect(self.launches.lists.due(60_999) == [])
+        #expect(self.launches.lists.due(61_000) == ["gpus"])
+    }
+
     @Test("a machine without a claim counts for its pool at once, and gets a claim from a list a minute later")
     mutating func orphan() {
         let list = PoolResult.machines([.init(id: self.machine, offering: CapacityWorld.spot, token: "old")])

@@ -52,6 +52,7 @@ extension NodeLaunches {
             // A provider that names no other offering has launched the planned one.
             launch.claim.narrow(to: claim.offering, view)
             self.tombstones.noteLaunched(machines, after: launch.seenMillis)
+            self.listAgainIfGone(machines, in: claim.pool)
             // A node that registers again loses its launch's label, and a node group may count it for another order.
             for machine in machines {
                 if let other = self.table.token(of: machine), other != claim.token {

@@ -13,10 +13,7 @@ extension NodeLaunches {
         }
         self.lists.succeeded(pool)
         self.tombstones.noteListed(machines.map(\.id), atMillis: askedAt, doubtMillis: self.configuration.doubtMillis)
-        // Only a later list shows whether such a machine is back, or whether this list is out of date.
-        for since in machines.filter({ $0.token != nil }).compactMap({ self.tombstones.machines[$0.id] }) {
-            self.lists.request(pool, atMillis: since + self.configuration.doubtMillis)
-        }
+        self.listAgainIfGone(machines.filter { $0.token != nil }.map(\.id), in: pool)
         let ours = Dictionary(grouping: machines.filter { $0.token != nil && !self.tombstones.isGone($0.id) }) {
             $0.token ?? ""
         }
@@ -38,6 +35,14 @@ extension NodeLaunches {
             self.adoptSuccessors(among: machines, in: pool, used: used, view.now, &outbox)
         }
         outbox.requestCycle()
+    }
+
+    /// Call it for the machines that a reply names. Only a later list shows whether one that counts as gone is back, or
+    /// whether the reply is out of date.
+    mutating func listAgainIfGone(_ machines: [MachineID], in pool: String) {
+        for since in machines.compactMap({ self.tombstones.machines[$0] }) {
+            self.lists.request(pool, atMillis: since + self.configuration.doubtMillis)
+        }
     }
 
     /// Reconciles the claim with the provider's list: removes machines that no longer exist, and adds unexpected ones.
