@@ -56,13 +56,14 @@ extension PlanningCycle {
             let own: [NodeHolds.Hold] = self.standInHolds(of: unit)
             var nodes: NodeBitset = self.boughtNodes(of: [unit])
             for node in own.flatMap(\.nodes) { nodes.insert(node) }
-            // The search finds no place for further members unless it may use the nodes of the running ones.
+            // The search finds no place for further members unless it may use the node of a running one.
             // A gang below its minimum has its turn next, on all nodes.
             var closed: [Int] = []
             if case .group(let top) = unit.subject, !unit.isBegun {
                 let running: [Int] = self.state.groups.pods(below: top).compactMap(self.state.node(of:))
                 closed = running.filter { reserved.contains($0) && !nodes.contains($0) }
-                for node in running { nodes.insert(node) }
+                let open: [Int] = running.filter { !closed.contains($0) }
+                for node in open.isEmpty ? running : open { nodes.insert(node) }
             }
             let allowed: NodeBitset = self.confining(nodes, for: unit)
             return self.lifting(own) { $0.placeWhole(unit, on: allowed, unlessOn: closed) }
