@@ -44,8 +44,10 @@ extension Auditor {
                 let claimedCount: Int = others.reduce(standIn.deviceCount) { $0 + $1.claimedDevices.count }
                 if standIn.claimsDevices, claimedCount > node.claimableDevices?.devices.count ?? 0 { continue }
                 let waitingCount: Int? = held.workload.gang.flatMap { Self.extraPendingCount(of: $0, in: placements) }
-                let endsWithStart: Bool = held.cause == .lostMember || held.cause == .newNodes
-                if let waitingCount, waitingCount > 0 ? pod.group != nil : endsWithStart { continue }
+                if let waitingCount, waitingCount > 0 ? pod.group != nil : held.cause == .lostMember { continue }
+                if held.cause == .newNodes, waitingCount == 0, Self.starts(held.workload.gang, in: placements) {
+                    continue
+                }
                 if held.cause == .lostMember, Self.takesBack(pod, from: standIn, in: placements, policy) { continue }
                 if Self.backfills(pod, on: name, for: held, in: placements) { continue }
                 if held.cause == .newNodes {
@@ -93,6 +95,14 @@ extension Auditor {
         case .bind(_, let assignment), .release(_, let assignment): assignment.node
         case .nominate(let target, let node): plan.assignments.first { $0.pod == target.key && $0.node == node }?.node
         case .evict, .read: nil
+        }
+    }
+
+    /// Whether the plan gives a member of the gang a node.
+    private static func starts(_ gang: PodGroupKey?, in placements: PublishedPlan) -> Bool {
+        let snapshot: ClusterSnapshot = placements.snapshot
+        return placements.plan.assignments.contains {
+            snapshot.podIndex(of: $0.pod).map { snapshot.pods[$0].group == gang } == true
         }
     }
 

@@ -132,15 +132,17 @@ struct MachineUse {
         }
     }
 
-    /// Whether the order's pods lack the share of their team that a repair would have freed, had its node not recovered.
+    /// Whether no pod of the order may start, because they may not borrow and lack a share that a repair would have
+    /// freed, had its node not recovered.
     private func hasMissedShare(_ order: Order, _ world: ChaosWorld) -> Bool {
-        let waiting: [PodState] = order.pods.compactMap { world.store.pods[$0]?.state }.filter { $0.node == nil }
+        let pods: [PodState] = order.pods.compactMap { world.store.pods[$0]?.state }
         let recovered: Set<NodeName> = order.noticedNodes.filter { self.recoveryMillis[$0] ?? .min >= order.millis }
-        guard !waiting.isEmpty, !recovered.isEmpty, case var shares = world.teamShares,
-            shares.borrowsEverywhere(waiting)
+        guard !pods.isEmpty, !recovered.isEmpty, case var shares = world.teamShares,
+            pods.allSatisfy({ $0.node == nil && $0.isFirm(among: shares.holders + pods, shares.budgets) }),
+            pods[0].group != nil ? shares.borrowsEverywhere(pods) : pods.allSatisfy({ shares.borrowsEverywhere([$0]) })
         else { return false }
         shares.holders.removeAll { $0.node.map(recovered.contains) ?? false }
-        return !shares.borrowsEverywhere(waiting)
+        return !shares.borrowsEverywhere(pods)
     }
 
     /// Whether a pod of the order runs where the buyer had placed another pod, just before it stopped leading.
