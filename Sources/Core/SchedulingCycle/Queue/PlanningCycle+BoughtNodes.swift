@@ -62,7 +62,8 @@ extension PlanningCycle {
             if case .group(let top) = unit.subject, !unit.isBegun {
                 let running: [Int] = self.state.groups.pods(below: top).compactMap(self.state.node(of:))
                 closed = running.filter { reserved.contains($0) && !nodes.contains($0) }
-                let open: [Int] = running.filter { !closed.contains($0) }
+                let confined: NodeBitset? = self.guarantees.confined[unit.subject]?.nodes
+                let open: [Int] = running.filter { !closed.contains($0) && confined?.contains($0) != false }
                 for node in open.isEmpty ? running : open { nodes.insert(node) }
             }
             let allowed: NodeBitset = self.confining(nodes, for: unit)
