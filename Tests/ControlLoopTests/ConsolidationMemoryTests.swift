@@ -34,17 +34,28 @@ struct ConsolidationMemoryTests {
         Self.restarted([Self.claim("m1", CapacityWorld.onDemand)], pods: pods)
     }
 
+    private static func claimableNode(_ name: String, gpus: Int = 2) -> NodeState {
+        var node = CapacityWorld.node(name)
+        node.claimableDevices = .gpus(gpus)
+        return node
+    }
+
+    /// The spot node m2 was bought to replace m1. Each has two GPUs for claims.
+    private static func replacingClaimableNode(pods: [ObservedPod]) -> CapacityWorld {
+        let claims = [Self.claim("m1", CapacityWorld.onDemand), Self.claim("m2", CapacityWorld.spot, replaces: "m1")]
+        return CapacityWorld(
+            nodes: ["m1", "m2"].map { Self.claimableNode($0) }, pods: pods, claims: claims,
+            machines: claims.map { .init(id: $0.machines[0].id, offering: $0.offering, token: $0.token) })
+    }
+
     @Test("the destination of a move stays, although a shared claim keeps the successor from reserving it")
     func sharedClaim() {
         var state = PodState.claiming("a", 1, on: "m1", holding: [0])
         state.constraints.deviceClaims[0].sharedName = "shared"
         state.stopCost = StopCost(.checkpoints(seconds: 60))
-        let claims = [Self.claim("m1", CapacityWorld.onDemand), Self.claim("m2", CapacityWorld.spot, replaces: "m1")]
-        var nodes = ["m1", "m2"].map { CapacityWorld.node($0) }
-        for index in nodes.indices { nodes[index].claimableDevices = .gpus(2) }
-        var world = CapacityWorld(
-            nodes: nodes, pods: [ObservedPod(state: state, uid: "a", version: 1, mechanism: .binding)], claims: claims,
-            machines: claims.map { .init(id: $0.machines[0].id, offering: $0.offering, token: $0.token) })
+        var world = Self.replacingClaimableNode(pods: [
+            ObservedPod(state: state, uid: "a", version: 1, mechanism: .binding)
+        ])
         world.pass(70_000)
         #expect(world.briefs.contains { $0.hasPrefix("mark a") })
         #expect(!world.briefs.contains("taint m2 berth.dev/giving-back"))
@@ -59,12 +70,7 @@ struct ConsolidationMemoryTests {
             state.replica = Replica(service: ServiceKey(namespace: "ml", name: "Deployment/web"), isReady: true)
             return ObservedPod(state: state, uid: state.key.name, version: 1, mechanism: .binding)
         }
-        let claims = [Self.claim("m1", CapacityWorld.onDemand), Self.claim("m2", CapacityWorld.spot, replaces: "m1")]
-        var nodes = ["m1", "m2"].map { CapacityWorld.node($0) }
-        for index in nodes.indices { nodes[index].claimableDevices = .gpus(2) }
-        var world = CapacityWorld(
-            nodes: nodes, pods: pods, claims: claims,
-            machines: claims.map { .init(id: $0.machines[0].id, offering: $0.offering, token: $0.token) })
+        var world = Self.replacingClaimableNode(pods: pods)
         world.pass(70_000)
         #expect(world.briefs.contains("taint m1 berth.dev/interruption") == !isShared, "\(world.briefs)")
     }
@@ -75,19 +81,14 @@ struct ConsolidationMemoryTests {
     func claimableDevices(mishap: Mishap) {
         var state = PodState.claiming("a", 2, on: "m1", holding: [0, 1])
         state.stopCost = StopCost(.checkpoints(seconds: 60))
-        let claims = [Self.claim("m1", CapacityWorld.onDemand), Self.claim("m2", CapacityWorld.spot, replaces: "m1")]
-        var nodes = ["m1", "m2"].map { CapacityWorld.node($0) }
-        for index in nodes.indices { nodes[index].claimableDevices = .gpus(2) }
-        var world = CapacityWorld(
-            nodes: nodes, pods: [ObservedPod(state: state, uid: "a", version: 1, mechanism: .binding)], claims: claims,
-            machines: claims.map { .init(id: $0.machines[0].id, offering: $0.offering, token: $0.token) })
+        var world = Self.replacingClaimableNode(pods: [
+            ObservedPod(state: state, uid: "a", version: 1, mechanism: .binding)
+        ])
         world.pass(70_000)
         #expect(world.briefs.contains { $0.hasPrefix("mark a") })
         switch mishap {
         case .none: break
-        case .deviceLost:
-            nodes[1].claimableDevices = .gpus(1)
-            world.apply(.nodeChanged(nodes[1]))
+        case .deviceLost: world.apply(.nodeChanged(Self.claimableNode("m2", gpus: 1)))
         case .deviceClaimed:
             let other = PodState.claiming("other", 1, on: "m2", holding: [0])
             world.apply(.podChanged(ObservedPod(state: other, uid: "other", version: 1, mechanism: .scheduler)))
