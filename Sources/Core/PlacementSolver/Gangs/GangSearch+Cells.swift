@@ -43,10 +43,19 @@ extension GangSearch {
     }
 
     /// The cells that a group may use on an axis. Nil if the bound members already exclude the axis.
+    ///
+    /// A bound member decides the cell even if no further member may use its node. The cell may then be empty.
     func cells(
         of group: Int, on axis: TopologyAxis?, within required: TopologyCells, _ state: inout SolverState
     ) -> TopologyCells? {
         let bound = state.groups.pods(below: group).compactMap { state.node(of: $0) }
+        let closed: [Int] = bound.filter { required.cellByNode[$0] < 0 }
+        var required: TopologyCells = required
+        if !closed.isEmpty {
+            var nodes: NodeBitset = NodeBitset(capacity: state.nodeCount) { required.cellByNode[$0] >= 0 }
+            for node in closed { nodes.insert(node) }
+            required = self.requiredCells(group, in: nodes, &state)
+        }
         if let axis, !bound.isEmpty {
             // An axis that the group does not require is usable only if the bound members share one of its domains.
             let shared = state.domainNumbers(axis)
@@ -61,6 +70,7 @@ extension GangSearch {
         if let exclusive = state.groups.groups[group].exclusiveAxis {
             self.excludeOwned(&cells, exclusive, group, &state)
         }
+        if !closed.isEmpty { cells.leaveOut(NodeBitset(capacity: state.nodeCount, members: closed)) }
         return cells
     }
 

@@ -14,7 +14,7 @@ extension GangSearch {
             state.groups.groups[group].topology.allSatisfy(\.isRequired)
         }
         state.rollback(to: start)
-        // The search needs the nodes of the bound members to find their domain.
+        // The gang ends with the nodes of its bound members anyway.
         for node in members.compactMap({ state.node(of: $0) }) { nodes.insert(node) }
         state.stepsLeft = self.query.stepLimit
         let isBetter =

@@ -27,10 +27,10 @@ extension GangSearch {
         var kept = NodeBitset(capacity: state.nodeCount)
         for node in members.compactMap({ state.node(of: $0) }) { kept.insert(node) }
         for choice in choices {
-            // The search needs the nodes of the bound members to find their domain.
+            // The nodes of the bound members add no risk.
             var nodes = choice.nodes
-            nodes.formIntersection(allowed)
             nodes.formUnion(kept)
+            nodes.formIntersection(allowed)
             state.stepsLeft = self.query.stepLimit
             // Only the set that just leaves out the worst nodes justifies a wider domain.
             let widens = mayWiden && choice.nodes == choices.last?.nodes && choice.risk < worst

@@ -14,18 +14,15 @@ extension PlanningCycle {
             self.refuseLoans(to: first.filter(self.isBoundByGuarantees))
             first.removeAll { self.guarantees.refused[$0.subject] != nil || self.hasStarted($0) }
         }
-        let reserved: NodeBitset = self.reservedNodes(of: units.filter { $0.isNominated && !$0.hasBoughtNode })
         // A service without replicas takes the first node that comes.
-        let dark: [DemandUnit] = first.filter {
-            $0.ticket.loss == .last && !self.placeOnBoughtNodes($0, sparing: reserved)
-        }
+        let dark: [DemandUnit] = first.filter { $0.ticket.loss == .last && !self.placeOnBoughtNodes($0) }
         if !dark.isEmpty, case let passage = self.passage(past: first, among: units) {
             for unit in dark { _ = self.pass(unit, passage) }
         }
         // A gang chooses among its nodes, so it could take the part of one that is meant for a single pod.
         for unit in first.filter({ $0.singlePod != nil }) + first.filter({ $0.singlePod == nil })
         where unit.ticket.loss != .last {
-            _ = self.placeOnBoughtNodes(unit, sparing: reserved)
+            _ = self.placeOnBoughtNodes(unit)
         }
         return units.filter { !self.hasStarted($0) && self.guarantees.refused[$0.subject] == nil }[...]
     }
@@ -49,25 +46,14 @@ extension PlanningCycle {
         return allowed
     }
 
-    /// - Parameter reserved: Nodes that are kept for other work. The unit uses one only if it is also its own.
-    private mutating func placeOnBoughtNodes(_ unit: DemandUnit, sparing reserved: NodeBitset) -> Bool {
+    private mutating func placeOnBoughtNodes(_ unit: DemandUnit) -> Bool {
         guard unit.hasBoughtNode else { return false }
         guard let pod = unit.singlePod else {
             let own: [NodeHolds.Hold] = self.standInHolds(of: unit)
             var nodes: NodeBitset = self.boughtNodes(of: [unit])
             for node in own.flatMap(\.nodes) { nodes.insert(node) }
-            // The search finds no place for further members unless it may use the node of a running one.
-            // A gang below its minimum has its turn next, on all nodes.
-            var closed: [Int] = []
-            if case .group(let top) = unit.subject, !unit.isBegun {
-                let running: [Int] = self.state.groups.pods(below: top).compactMap(self.state.node(of:))
-                closed = running.filter { reserved.contains($0) && !nodes.contains($0) }
-                let confined: NodeBitset? = self.guarantees.confined[unit.subject]?.nodes
-                let open: [Int] = running.filter { !closed.contains($0) && confined?.contains($0) != false }
-                for node in open.isEmpty ? running : open { nodes.insert(node) }
-            }
             let allowed: NodeBitset = self.confining(nodes, for: unit)
-            return self.lifting(own) { $0.placeWhole(unit, on: allowed, unlessOn: closed) }
+            return self.lifting(own) { $0.placeWhole(unit, on: allowed) }
         }
         guard let node = self.snapshot.pods[pod].boughtNode.flatMap(self.snapshot.nodeIndex),
             self.guarantees.confined[unit.subject]?.nodes.contains(node) ?? true,

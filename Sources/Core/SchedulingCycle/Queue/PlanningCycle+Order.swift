@@ -189,14 +189,11 @@ extension PlanningCycle {
     }
 
     /// Places all pods of the unit on these nodes, or none.
-    ///
-    /// - Parameter closed: If the best places include one of these nodes, no pod is placed.
-    mutating func placeWhole(_ unit: DemandUnit, on nodes: NodeBitset, unlessOn closed: [Int] = []) -> Bool {
+    mutating func placeWhole(_ unit: DemandUnit, on nodes: NodeBitset) -> Bool {
         var (query, start) = (self.gangQuery, self.state.checkpoint)
         query.nodes = nodes
         let placed = self.losesMembers(unit) ? [] : unit.subject.place(on: &self.state, query)
-        guard placed.count == unit.pods.count, !placed.compactMap(self.state.node(of:)).contains(where: closed.contains)
-        else {
+        guard placed.count == unit.pods.count else {
             self.state.rollback(to: start)
             return false
         }
