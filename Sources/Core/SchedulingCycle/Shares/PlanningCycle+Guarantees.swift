@@ -64,15 +64,21 @@ extension PlanningCycle {
                 $0.isNominated || self.keptReservation(of: $0) != nil
             }, by: \.ticket.owner)
         var shares: [OwnerShares] = self.sharesOfEachModel()
-        // Those that have victims or running members already keep their place.
-        for stage in [own.filter { $0.isNominated || $0.isBegun }, own.filter { !$0.isNominated && !$0.isBegun }] {
+        var hopeful: [DemandUnit] = []
+        func serve(_ stage: [DemandUnit]) {
             self.sharesAfterPreemption().offer(stage.filter { !isResuming($0) }) { unit in
                 let (placedCount, holdCount) = (self.placedPods.count, self.holds.all.count)
                 let scopes: [GuaranteeScope] = self.scopes(guaranteeing: unit, shares)
                 guard !scopes.isEmpty else { return false }
                 let open: NodeBitset? = self.nodes(for: unit, behind: reserving[unit.ticket.owner] ?? [])
                 let choices: [NodeBitset?] = scopes.map { $0.nodes.intersection(open) }
-                guard self.serve(guaranteed: unit, on: choices, sparing: reserved, shares) else {
+                var isServed: Bool = self.start(guaranteed: unit, on: choices, sparing: reserved)
+                if !isServed, self.canBorrowOtherModel(unit, sparing: reserved, shares) {
+                    hopeful.append(unit)
+                } else if !isServed {
+                    isServed = self.makeRoom(forGuaranteed: unit, on: choices)
+                }
+                guard isServed else {
                     if self.isTakeBackDue(for: unit) {
                         self.guarantees.owedOwners.merge([unit.ticket.owner: unit.priority], uniquingKeysWith: max)
                     }
@@ -88,6 +94,11 @@ extension PlanningCycle {
                 return true
             }
         }
+        // Those that have victims or running members already keep their place.
+        serve(own.filter { $0.isNominated || $0.isBegun })
+        serve(own.filter { !$0.isNominated && !$0.isBegun })
+        // Later work may have taken the GPUs that these would borrow, or be owed GPUs, which ends some loans.
+        if !hopeful.isEmpty { serve(hopeful) }
         self.refuseLoans(
             to: own.filter { !holders.contains($0.subject) && !self.guarantees.served.contains($0.subject) })
         return units.filter {
@@ -150,9 +161,8 @@ extension PlanningCycle {
     /// - Parameters:
     ///   - choices: The sets of nodes on which the unit is within its guarantee. Nil stands for all nodes.
     ///   - reserved: These are tried last, so that reservations give way only if they must.
-    ///   - shares: One for each model.
-    private mutating func serve(
-        guaranteed unit: DemandUnit, on choices: [NodeBitset?], sparing reserved: NodeBitset, _ shares: [OwnerShares]
+    private mutating func start(
+        guaranteed unit: DemandUnit, on choices: [NodeBitset?], sparing reserved: NodeBitset
     ) -> Bool {
         if !unit.isNominated, !reserved.isEmpty {
             let unreserved: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
@@ -160,8 +170,10 @@ extension PlanningCycle {
                 return true
             }
         }
-        if choices.contains(where: { self.start(unit, on: $0) }) { return true }
-        guard !self.canBorrowOtherModel(unit, sparing: reserved, shares) else { return false }
+        return choices.contains { self.start(unit, on: $0) }
+    }
+
+    private mutating func makeRoom(forGuaranteed unit: DemandUnit, on choices: [NodeBitset?]) -> Bool {
         if !choices.contains(nil), !self.explainIfNothingFits(unit) {
             let detail: String =
                 "the free GPUs are reserved for its team's earlier work, or of a model beyond its guarantee"
