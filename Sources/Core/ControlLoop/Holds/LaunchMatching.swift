@@ -35,6 +35,7 @@ struct LaunchMatching {
     private var unmatched: [StandIn.Workload: [PlannedWork.Kind: [PodState]]] = [:]
     private var matched: [NodeName: Counts] = [:]
     private let earlyNodes: [String: [NodeName]]
+    private let lateTokens: Set<String>
 
     /// The most pods or entries that are compared for one place.
     private static let choiceLimit: Int = 32
@@ -47,14 +48,15 @@ struct LaunchMatching {
         self.earlyNodes = view.launches.earlyNodes(view.poolView)
         var (groups, positions): ([[Launch]], [NodeOffering.ID: Int]) = ([], [:])
         let launches: [Launch] = view.launches.table.holdingTokens.compactMap { view.launches[$0] }
-        let swapped: Set<String> = self.swappedTokens(among: launches)
+        // A node group does not say for which request it has added a node.
+        let shared: Set<String> = Self.swappedTokens(among: launches, view).union(
+            launches.map(\.claim).filter { view.templates.pool(named: $0.pool)?.reusesLeavingNodes == true }.map(
+                \.token))
+        self.lateTokens = Self.lateTokens(among: launches, shared: shared, view)
         for launch in launches.sorted(by: {
             ($0.claim.sinceMillis, $0.claim.token) > ($1.claim.sinceMillis, $1.claim.token)
         }) {
-            // A node group does not say for which request it has added a node.
-            let isShared: Bool =
-                view.templates.pool(named: launch.claim.pool)?.reusesLeavingNodes == true
-                || swapped.contains(launch.claim.token)
+            let isShared: Bool = shared.contains(launch.claim.token)
             if launch.claim.phase == .closing || !launch.isUnderWay && self.isLate(launch) {
                 self.endedTokens.append(launch.claim.token)
             } else if isShared, let position = positions[launch.claim.offeringID] {
@@ -74,7 +76,7 @@ struct LaunchMatching {
 
     /// The launches whose work runs on a machine of an equal launch, and those launches. That happens if a node is ready
     /// before the provider has named the machines.
-    private func swappedTokens(among launches: [Launch]) -> Set<String> {
+    private static func swappedTokens(among launches: [Launch], _ view: ClusterView) -> Set<String> {
         guard launches.count > 1 else { return [] }
         var buyers: [NodeOffering.ID: [StandIn.Workload: Set<String>]] = [:]
         for claim in launches.map(\.claim) {
@@ -83,9 +85,9 @@ struct LaunchMatching {
             }
         }
         return launches.map(\.claim).reduce(into: []) { swapped, claim in
-            let nodes: [NodeName] = claim.machines.compactMap { self.view.cluster.nodeByMachine[$0.id] }
-            for pod in nodes.flatMap(self.view.workPods) where pod.state.usesDevices {
-                guard let tokens = buyers[claim.offeringID]?[self.view.workload(of: pod.state)],
+            let nodes: [NodeName] = claim.machines.compactMap { view.cluster.nodeByMachine[$0.id] }
+            for pod in nodes.flatMap(view.workPods) where pod.state.usesDevices {
+                guard let tokens = buyers[claim.offeringID]?[view.workload(of: pod.state)],
                     !tokens.contains(claim.token)
                 else { continue }
                 swapped.formUnion(tokens.union([claim.token]))
@@ -93,7 +95,27 @@ struct LaunchMatching {
         }
     }
 
-    private func isLate(_ launch: Launch) -> Bool { self.view.now >= self.view.launches.holdDeadline(launch) }
+    /// The launches past their deadline. Their work may count on another launch, which has the same gang or shares their
+    /// machines. They wait for that one too, if it began before their deadline.
+    private static func lateTokens(among launches: [Launch], shared: Set<String>, _ view: ClusterView) -> Set<String> {
+        enum Tie: Hashable { case gang(PodGroupKey), machines(NodeOffering.ID) }
+        func ties(of claim: LaunchClaim) -> [Tie] {
+            claim.work.flatMap(\.podCounts.keys).compactMap(\.workload.gang).map(Tie.gang)
+                + (shared.contains(claim.token) ? [.machines(claim.offeringID)] : [])
+        }
+        func isDue(_ launch: Launch) -> Bool { view.now >= view.launches.holdDeadline(launch) }
+        guard launches.contains(where: isDue) else { return [] }
+        let awaitedSince: [Tie: Instant] = Dictionary(
+            launches.filter { !isDue($0) && $0.claim.phase != .closing }.flatMap { launch in
+                ties(of: launch.claim).map { ($0, view.launches.since(launch)) }
+            }, uniquingKeysWith: min)
+        let late: [Launch] = launches.filter(isDue).filter { launch in
+            ties(of: launch.claim).allSatisfy { awaitedSince[$0] ?? .max >= view.launches.joinDeadline(launch) }
+        }
+        return Set(late.map(\.claim.token))
+    }
+
+    private func isLate(_ launch: Launch) -> Bool { self.lateTokens.contains(launch.claim.token) }
 
     /// - Parameter launches: They share their machines.
     /// - Returns: Whether they keep a node, or may do so later.
