@@ -95,8 +95,10 @@ struct LaunchMatching {
         }
     }
 
-    /// The launches past their deadline. Their work may count on another launch, which has the same gang or shares their
-    /// machines. They wait for that one too, if it began before their deadline.
+    /// The launches past their deadline that wait for no other launch.
+    ///
+    /// Work may count on another launch that has the same gang, or shares its machines. So a launch waits for such a one
+    /// if that began before its own deadline.
     private static func lateTokens(among launches: [Launch], shared: Set<String>, _ view: ClusterView) -> Set<String> {
         enum Tie: Hashable { case gang(PodGroupKey), machines(NodeOffering.ID) }
         func ties(of claim: LaunchClaim) -> [Tie] {
