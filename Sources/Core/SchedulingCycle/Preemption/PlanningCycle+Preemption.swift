@@ -52,6 +52,7 @@ extension PlanningCycle {
     mutating func preempting(_ units: [DemandUnit], on nodes: NodeBitset? = nil) -> [DemandUnit] {
         guard self.configuration.preempts else { return units }
         return units.filter { unit in
+            if self.takeBackInsteadOfLoan(for: unit) { return false }
             // Most of a backlog outranks no pod, and has none to wait for.
             if !self.reservations.hasLeavingPods, unit.priority <= Int(self.preemption.lowestPriority ?? .max) {
                 return true

@@ -11,14 +11,14 @@ struct GuaranteeRecord {
         let nodes: NodeBitset?
     }
 
-    /// The workloads that have got capacity within their owners' guarantees.
-    var served: Set<DemandUnit.Subject> = []
     /// The workloads that may not borrow.
     var refused: [DemandUnit.Subject: ExpectedStart.Obstacle] = [:]
     /// The workloads that may borrow only some of the GPU models that suit them.
     var confined: [DemandUnit.Subject: Confinement] = [:]
     /// The workloads that will evict borrowers at these times, unless they have started by then.
     var reclaimSeconds: [DemandUnit.Subject: Int64] = [:]
+    /// The guaranteed workloads that count on a loan of another model, with the nodes that they may take if they get none.
+    var hopeful: [DemandUnit.Subject: [NodeBitset?]] = [:]
     /// The searches for which the borrowers are too few.
     var hopeless: Set<Search> = []
     /// The owners with guaranteed work that may evict borrowers by now, but found no victims, and its highest priority.
@@ -57,34 +57,33 @@ extension PlanningCycle {
             resuming.removeAll { self.scopes(guaranteeing: $0, shares).isEmpty }
         }
         let incomplete = self.placeOverdue(resuming).refused
-        self.guarantees.served.formUnion(Set(resuming.map(\.subject)).subtracting(incomplete.map(\.subject)))
+        var served: Set<DemandUnit.Subject> = Set(resuming.map(\.subject)).subtracting(incomplete.map(\.subject))
         let reserved = self.reservedNodes(of: own + borrowers)
         let reserving: [String: [DemandUnit]] = Dictionary(
             grouping: (borrowers + own.filter { self.rules.cause(for: $0.ticket) == .longWait }).filter {
                 $0.isNominated || self.keptReservation(of: $0) != nil
             }, by: \.ticket.owner)
         var shares: [OwnerShares] = self.sharesOfEachModel()
-        var hopeful: [DemandUnit] = []
-        func serve(_ stage: [DemandUnit]) {
+        // Those that have victims or running members already keep their place.
+        for stage in [own.filter { $0.isNominated || $0.isBegun }, own.filter { !$0.isNominated && !$0.isBegun }] {
             self.sharesAfterPreemption().offer(stage.filter { !isResuming($0) }) { unit in
                 let (placedCount, holdCount) = (self.placedPods.count, self.holds.all.count)
                 let scopes: [GuaranteeScope] = self.scopes(guaranteeing: unit, shares)
                 guard !scopes.isEmpty else { return false }
                 let open: NodeBitset? = self.nodes(for: unit, behind: reserving[unit.ticket.owner] ?? [])
                 let choices: [NodeBitset?] = scopes.map { $0.nodes.intersection(open) }
-                var isServed: Bool = self.start(guaranteed: unit, on: choices, sparing: reserved)
-                if !isServed, self.canBorrowOtherModel(unit, sparing: reserved, shares) {
-                    hopeful.append(unit)
-                } else if !isServed {
-                    isServed = self.makeRoom(forGuaranteed: unit, on: choices)
+                let hasStarted: Bool = self.start(guaranteed: unit, on: choices, sparing: reserved)
+                if !hasStarted, self.canBorrowOtherModel(unit, sparing: reserved, shares) {
+                    self.guarantees.hopeful[unit.subject] = choices
+                    return false
                 }
-                guard isServed else {
+                guard hasStarted || self.makeRoom(forGuaranteed: unit, on: choices) else {
                     if self.isTakeBackDue(for: unit) {
                         self.guarantees.owedOwners.merge([unit.ticket.owner: unit.priority], uniquingKeysWith: max)
                     }
                     return false
                 }
-                self.guarantees.served.insert(unit.subject)
+                served.insert(unit.subject)
                 for pod in self.placedPods.dropFirst(placedCount) {
                     for index in shares.indices where self.runs(pod, on: shares[index].model) {
                         shares[index].count(placed: self.snapshot.pods[pod], sign: 1)
@@ -94,16 +93,8 @@ extension PlanningCycle {
                 return true
             }
         }
-        // Those that have victims or running members already keep their place.
-        serve(own.filter { $0.isNominated || $0.isBegun })
-        serve(own.filter { !$0.isNominated && !$0.isBegun })
-        // Later work may have taken the GPUs that these would borrow, or be owed GPUs, which ends some loans.
-        if !hopeful.isEmpty { serve(hopeful) }
-        self.refuseLoans(
-            to: own.filter { !holders.contains($0.subject) && !self.guarantees.served.contains($0.subject) })
-        return units.filter {
-            !self.guarantees.served.contains($0.subject) && self.guarantees.refused[$0.subject] == nil
-        }[...]
+        self.refuseLoans(to: own.filter { !holders.contains($0.subject) && !served.contains($0.subject) })
+        return units.filter { !served.contains($0.subject) && self.guarantees.refused[$0.subject] == nil }[...]
     }
 
     /// The models for which the whole unit stays within its guarantee. The one on which it has a nomination is first.
@@ -181,42 +172,7 @@ extension PlanningCycle {
                 unit.pods, Diagnosis.Explanation(reason: .nodesReserved, evidence: Evidence(detail: detail)))
         }
         // Lower priorities may be within their own guarantees, so borrowers go first.
-        let excess: ExcessLedger = self.excess(for: .takeBack)
-        let kept: [NodeHolds.Hold] = self.holdsOfBorrowers(besides: unit.ticket.owner)
-        let isServed: Bool =
-            kept.isEmpty
-            ? choices.contains { self.reclaim(for: unit, on: $0, from: excess) }
-            : self.lifting(kept) { cycle in
-                choices.contains { cycle.takeKeptNodes(for: unit, on: $0) }
-                    || choices.contains { cycle.reclaim(for: unit, on: $0, from: excess) }
-            }
-        return isServed || choices.contains { self.preempting([unit], on: $0).isEmpty }
-    }
-
-    /// What the gangs of other teams keep for lost members, beyond their guarantees.
-    private mutating func holdsOfBorrowers(besides owner: String) -> [NodeHolds.Hold] {
-        let holds: [NodeHolds.Hold] = self.holds.all.filter {
-            $0.standIn?.cause == .lostMember && $0.unit.ticket.owner != owner
-        }
-        guard !holds.isEmpty else { return [] }
-        let shares: [OwnerShares] = self.sharesOfEachModel()
-        return holds.filter { hold in
-            let size: Int = hold.pods.reduce(0) { $0 + self.snapshot.pods[$1].cardThousandths }
-            return !shares.contains { own in
-                hold.nodes.allSatisfy { own.model == nil || self.guarantees.modelByNode[$0] ?? own.model == own.model }
-                    && own.guarantees(size, to: hold.unit.ticket.owner)
-            }
-        }
-    }
-
-    /// Starts the unit on lifted holds, once it has waited as long as it would for running borrowers.
-    private mutating func takeKeptNodes(for unit: DemandUnit, on nodes: NodeBitset?) -> Bool {
-        guard let time = self.rules.reclaimSeconds(of: unit.ticket) else { return false }
-        if time <= self.rules.now { return self.start(unit, on: nodes) }
-        if PreemptionSearch.fits(unit.subject, on: &self.state, among: nodes) {
-            self.guarantees.reclaimSeconds[unit.subject] = time
-        }
-        return false
+        return self.takeBack(for: unit, on: choices) || choices.contains { self.preempting([unit], on: $0).isEmpty }
     }
 
     /// Places the pod, or at least the gang's minimum.
@@ -262,53 +218,13 @@ extension PlanningCycle {
         }
         var open: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
         guard PreemptionSearch.fits(unit.subject, on: &self.state, among: open) else { return false }
-        let isOwed: Bool = self.isTakeBackDue(for: unit)
         // The running pods of its Job share its retries, so a loan may still be refused.
         let allowed: [NodeBitset?] = zip(self.scopes(), shares).filter {
-            self.refusals(ofLoansTo: [unit], $0.1, lendsForLastTries: !isOwed).isEmpty
+            self.refusals(ofLoansTo: [unit], $0.1).isEmpty
         }.map(\.0.nodes)
         if allowed.count == shares.count { return true }
         open.formIntersection(self.union(of: allowed))
         return PreemptionSearch.fits(unit.subject, on: &self.state, among: open)
-    }
-
-    private func isTakeBackDue(for unit: DemandUnit) -> Bool {
-        self.rules.reclaimSeconds(of: unit.ticket) ?? .max <= self.rules.now
-    }
-
-    /// Evicts the cheapest borrowers whose capacity lets the unit start on these nodes.
-    private mutating func reclaim(for unit: DemandUnit, on nodes: NodeBitset?, from excess: ExcessLedger) -> Bool {
-        guard !excess.isEmpty, let time = self.rules.reclaimSeconds(of: unit.ticket),
-            time <= self.rules.now || self.configuration.detail > .decisions || self.mayPreemptNow(unit),
-            self.preemption.steps.allowance(for: unit.subject) > 0, !self.isAlreadySatisfied(unit, on: nodes)
-        else { return false }
-        let key: GuaranteeRecord.Search? = unit.key(in: &self.state).map {
-            GuaranteeRecord.Search(workload: $0, owner: unit.ticket.owner, priority: unit.priority, nodes: nodes)
-        }
-        guard key.map(self.guarantees.hopeless.contains) != true else { return false }
-        let plain = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
-        var rule = plain
-        rule.excess = excess
-        let fits = self.reservations.looking(at: &self.state) {
-            PreemptionSearch.fits(unit.subject, on: &$0, among: nodes)
-        }
-        guard let victims = fits ? [] : self.victims(self.search(for: unit.subject, on: nodes, under: rule)) else {
-            if let key { self.guarantees.hopeless.insert(key) }
-            return false
-        }
-        // Waiting saves no eviction if the unit would preempt meanwhile.
-        guard
-            time <= self.rules.now
-                || !fits && self.mayPreemptNow(unit)
-                    && self.victims(
-                        self.search(for: unit.subject, on: nodes, under: self.sparingGuarantees(plain, unit)))
-                        != nil
-        else {
-            self.guarantees.reclaimSeconds[unit.subject] = time
-            return false
-        }
-        self.preempt(victims, for: unit, on: nodes, isForGuarantee: true)
-        return true
     }
 
     /// The rule for a preemption. Of other teams' work, a job evicts only what borrows.

@@ -99,11 +99,7 @@ extension PlanningCycle {
     }
 
     /// The units that may not start on the GPUs that these shares count.
-    ///
-    /// - Parameter lendsForLastTries: False if an owner is about to be owed its guarantee, which ends such loans.
-    mutating func refusals(
-        ofLoansTo units: [DemandUnit], _ before: OwnerShares, lendsForLastTries: Bool = true
-    ) -> [DemandUnit.Subject: LoanRefusal] {
+    mutating func refusals(ofLoansTo units: [DemandUnit], _ before: OwnerShares) -> [DemandUnit.Subject: LoanRefusal] {
         var jobPodCounts = before.podCountByJob
         var obstacles: [DemandUnit.Subject: Protection] = [:]
         // Loans that cannot be recalled must not keep another owner from its guarantee.
@@ -175,7 +171,7 @@ extension PlanningCycle {
             guard
                 total > 0 && shares.unguaranteed(of: total) == total
                     || shares.spares(needed + max(0, awaited), for: owner, of: total)
-                    || lendsForLastTries && owed.isEmpty && self.isFormerBorrower(unit, jobPodCounts)
+                    || owed.isEmpty && self.isFormerBorrower(unit, jobPodCounts)
             else {
                 let most: Int = shares.guarantee(of: owner) + shares.unguaranteed(of: total)
                 found[unit.subject] = LoanRefusal(hasBudget: obstacles[unit.subject] == .budget, mostThousandths: most)

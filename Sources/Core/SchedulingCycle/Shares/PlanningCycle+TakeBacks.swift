@@ -1,0 +1,92 @@
+import PlacementSolver
+import SchedulingModel
+
+/// Takes guarantees back from borrowers.
+extension PlanningCycle {
+    /// - Parameter choices: The sets of nodes on which the unit is within its guarantee. Nil stands for all nodes.
+    mutating func takeBack(for unit: DemandUnit, on choices: [NodeBitset?]) -> Bool {
+        let excess: ExcessLedger = self.excess(for: .takeBack)
+        let kept: [NodeHolds.Hold] = self.holdsOfBorrowers(besides: unit.ticket.owner)
+        return kept.isEmpty
+            ? choices.contains { self.reclaim(for: unit, on: $0, from: excess) }
+            : self.lifting(kept) { cycle in
+                choices.contains { cycle.takeKeptNodes(for: unit, on: $0) }
+                    || choices.contains { cycle.reclaim(for: unit, on: $0, from: excess) }
+            }
+    }
+
+    /// Takes back the guarantee of a unit that has counted on a loan and got none. It would otherwise preempt without notice.
+    mutating func takeBackInsteadOfLoan(for unit: DemandUnit) -> Bool {
+        guard !self.guarantees.hopeful.isEmpty, let choices = self.guarantees.hopeful.removeValue(forKey: unit.subject)
+        else { return false }
+        // Other work of its team may have used up the guarantee meanwhile.
+        let scopes: [GuaranteeScope] = self.scopes(guaranteeing: unit, self.sharesOfEachModel())
+        let open: NodeBitset = self.union(of: choices)
+        return !scopes.isEmpty && self.takeBack(for: unit, on: scopes.map { $0.nodes.intersection(open) })
+    }
+
+    func isTakeBackDue(for unit: DemandUnit) -> Bool {
+        self.rules.reclaimSeconds(of: unit.ticket) ?? .max <= self.rules.now
+    }
+
+    /// What the gangs of other teams keep for lost members, beyond their guarantees.
+    private mutating func holdsOfBorrowers(besides owner: String) -> [NodeHolds.Hold] {
+        let holds: [NodeHolds.Hold] = self.holds.all.filter {
+            $0.standIn?.cause == .lostMember && $0.unit.ticket.owner != owner
+        }
+        guard !holds.isEmpty else { return [] }
+        let shares: [OwnerShares] = self.sharesOfEachModel()
+        return holds.filter { hold in
+            let size: Int = hold.pods.reduce(0) { $0 + self.snapshot.pods[$1].cardThousandths }
+            return !shares.contains { own in
+                hold.nodes.allSatisfy { own.model == nil || self.guarantees.modelByNode[$0] ?? own.model == own.model }
+                    && own.guarantees(size, to: hold.unit.ticket.owner)
+            }
+        }
+    }
+
+    /// Starts the unit on lifted holds, once it has waited as long as it would for running borrowers.
+    private mutating func takeKeptNodes(for unit: DemandUnit, on nodes: NodeBitset?) -> Bool {
+        guard let time = self.rules.reclaimSeconds(of: unit.ticket) else { return false }
+        if time <= self.rules.now { return self.start(unit, on: nodes) }
+        if PreemptionSearch.fits(unit.subject, on: &self.state, among: nodes) {
+            self.guarantees.reclaimSeconds[unit.subject] = time
+        }
+        return false
+    }
+
+    /// Evicts the cheapest borrowers whose capacity lets the unit start on these nodes.
+    private mutating func reclaim(for unit: DemandUnit, on nodes: NodeBitset?, from excess: ExcessLedger) -> Bool {
+        guard !excess.isEmpty, let time = self.rules.reclaimSeconds(of: unit.ticket),
+            time <= self.rules.now || self.configuration.detail > .decisions || self.mayPreemptNow(unit),
+            self.preemption.steps.allowance(for: unit.subject) > 0, !self.isAlreadySatisfied(unit, on: nodes)
+        else { return false }
+        let key: GuaranteeRecord.Search? = unit.key(in: &self.state).map {
+            GuaranteeRecord.Search(workload: $0, owner: unit.ticket.owner, priority: unit.priority, nodes: nodes)
+        }
+        guard key.map(self.guarantees.hopeless.contains) != true else { return false }
+        let plain = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
+        var rule = plain
+        rule.excess = excess
+        let fits = self.reservations.looking(at: &self.state) {
+            PreemptionSearch.fits(unit.subject, on: &$0, among: nodes)
+        }
+        guard let victims = fits ? [] : self.victims(self.search(for: unit.subject, on: nodes, under: rule)) else {
+            if let key { self.guarantees.hopeless.insert(key) }
+            return false
+        }
+        // Waiting saves no eviction if the unit would preempt meanwhile.
+        guard
+            time <= self.rules.now
+                || !fits && self.mayPreemptNow(unit)
+                    && self.victims(
+                        self.search(for: unit.subject, on: nodes, under: self.sparingGuarantees(plain, unit)))
+                        != nil
+        else {
+            self.guarantees.reclaimSeconds[unit.subject] = time
+            return false
+        }
+        self.preempt(victims, for: unit, on: nodes, isForGuarantee: true)
+        return true
+    }
+}
