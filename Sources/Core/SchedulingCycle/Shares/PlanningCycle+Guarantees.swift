@@ -56,7 +56,9 @@ extension PlanningCycle {
             let shares: [OwnerShares] = self.sharesOfEachModel()
             resuming.removeAll { self.scopes(guaranteeing: $0, shares).isEmpty }
         }
-        let incomplete = self.placeOverdue(resuming).refused
+        let incomplete: [DemandUnit] = resuming.filter {
+            !self.takeBack(forMissingMembers: $0) && !self.placeOverdue([$0]).refused.isEmpty
+        }
         var served: Set<DemandUnit.Subject> = Set(resuming.map(\.subject)).subtracting(incomplete.map(\.subject))
         let reserved = self.reservedNodes(of: own + borrowers)
         let reserving: [String: [DemandUnit]] = Dictionary(

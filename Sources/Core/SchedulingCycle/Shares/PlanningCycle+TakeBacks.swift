@@ -25,6 +25,15 @@ extension PlanningCycle {
         return !scopes.isEmpty && self.takeBack(for: unit, on: scopes.map { $0.nodes.intersection(open) })
     }
 
+    /// Takes back the guarantee of a gang that is still incomplete after the usual wait. Until then it may preempt.
+    mutating func takeBack(forMissingMembers unit: DemandUnit) -> Bool {
+        guard self.isTakeBackDue(for: unit) || !self.mayPreemptNow(unit),
+            case let scopes = self.scopes(guaranteeing: unit, self.sharesOfEachModel()), !scopes.isEmpty,
+            !PreemptionSearch.fits(unit.subject, on: &self.state)
+        else { return false }
+        return self.takeBack(for: unit, on: scopes.map(\.nodes))
+    }
+
     func isTakeBackDue(for unit: DemandUnit) -> Bool {
         self.rules.reclaimSeconds(of: unit.ticket) ?? .max <= self.rules.now
     }
