@@ -164,6 +164,7 @@ struct ScriptedCluster: LoopWorld {
             let (id, claim) = self.openLaunches.removeFirst()
             let machines = line.values("machine").map { MachineID($0) }
             self.machines += machines.map { ListedMachine(id: $0, offering: claim.offering, token: claim.token) }
+            if line.flag("unheard") { return }
             self.events.append(.poolFinished(id, machines.isEmpty ? .refused(.noCapacity) : .launched(machines)))
         default: throw line.error("unknown verb")
         }
@@ -341,7 +342,7 @@ struct ScriptedCluster: LoopWorld {
     var nowMillis: Int64 { self.now }
 
     mutating func note(_ output: Output, after events: [Event]) {
-        for workload in self.loop.placementOutcome?.plan.setAside ?? [] {
+        for workload in [self.loop.placementOutcome?.plan, self.loop.published?.plan].flatMap({ $0?.setAside ?? [] }) {
             self.note("the verifier refuses the plan for \(workload.pods.map(\.name))")
         }
         for hold in output.lapsedHolds {

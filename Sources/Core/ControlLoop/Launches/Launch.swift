@@ -18,8 +18,8 @@ struct Launch: Equatable {
     var tries = 0
     /// Whether the provider has confirmed that it is creating the machines.
     var isOrdered = false
-    /// Whether the provider's last list had machines of this launch. A limit can no longer prevent those.
-    var hasListedMachines: Bool = false
+    /// The machines of this launch in the provider's last list. A limit can no longer prevent those.
+    var listedMachines: Set<MachineID> = []
     /// Until when a call whose reply was lost may still buy machines.
     var uncertainUntil = Instant.min
     /// When Berth requested the most recent machine list that the provider has returned for the pool.

@@ -57,7 +57,7 @@ extension NodeLaunches {
         guard var launch = self.table[token] else { return }
         launch.listedMillis = max(launch.listedMillis, askedAt)
         let ids = Set(machines.map(\.id))
-        launch.hasListedMachines = !ids.isEmpty
+        launch.listedMachines = ids
         launch.claim.nameScaleSets(of: present)
         // An earlier leader may not have seen what Karpenter chose. Only a node proves that it has chosen.
         if let machine = machines.first(where: { view.cluster.node(of: $0.id) != nil }) {

@@ -339,7 +339,7 @@ struct NodeLaunches: Sendable {
         {
             return
         }
-        if isNew, launch.isWanted == false || !launch.hasListedMachines && self.isOverLimit(launch.claim, view) {
+        if isNew, launch.isWanted == false || launch.listedMachines.isEmpty && self.isOverLimit(launch.claim, view) {
             launch.claim.phase = .closing
         }
         // An order that the provider has confirmed is followed to its end.
