@@ -28,6 +28,15 @@ struct LaunchBackoffTests {
         #expect(backoff.blocked(atSeconds: 10) == [])
     }
 
+    @Test("if a smaller launch is dropped, the back-off is as long as the last one")
+    func droppedSmallerLaunch() {
+        var backoff = LaunchBackoff(seed: 1)
+        var now: Int64 = 0
+        for _ in 0..<4 { now = backoff.launchFailed(self.key, atSeconds: now) }
+        backoff.awaitSmallerLaunch(self.key, atSeconds: now)
+        #expect(backoff.nextEnd(atSeconds: now) == now + 240)
+    }
+
     @Test("refusals during a back-off do not lengthen it")
     func oneShortage() {
         var backoff = LaunchBackoff(seed: 1)

@@ -65,6 +65,8 @@ public struct LaunchBackoff: Sendable {
 
     /// Keeps other launches back while a smaller one is tried. If that is refused too, the back-off grows.
     package mutating func awaitSmallerLaunch(_ key: OfferingKey, atSeconds now: Int64) {
+        // The smaller launch may be dropped, and then gives no answer.
+        self.pauseAgain(key, atSeconds: now)
         self.pause(key, untilSeconds: now + self.firstWaitSeconds)
         self.entries[key]?.awaitsAnswer = true
     }
