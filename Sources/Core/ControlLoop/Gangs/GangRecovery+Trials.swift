@@ -77,8 +77,12 @@ extension GangRecovery {
         _ view: ClusterView
     ) -> [PodKey]? {
         // A gang with a reservation would reserve its nodes again, so only its own start counts.
-        let reservation = plan.queueReservations.first { $0.group == gang && $0.standIn == nil }
-        let waiting = Set(reservation?.places.map(\.pod) ?? plan.pending.map(\.pod))
+        let reservation = plan.reservations.first { $0.group == gang && $0.standIn == nil }
+        // Pods that have victims need no help.
+        guard reservation?.cause != .preemption else { return nil }
+        let served: [PodKey] = plan.reservations.filter { $0.cause == .preemption }.flatMap(\.places).map(\.pod)
+        let waiting: Set<PodKey> =
+            reservation.map { Set($0.places.map(\.pod)) } ?? Set(plan.pending.map(\.pod)).subtracting(served)
         guard !members.isEmpty, !waiting.isEmpty else { return nil }
         let released = Set(members)
         var trial: Trial = view.trial(after: plan, of: snapshot)

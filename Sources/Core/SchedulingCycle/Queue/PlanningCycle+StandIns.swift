@@ -94,7 +94,9 @@ extension PlanningCycle {
             self.place(pod, candidate)
             return true
         }
-        if self.rules.cause(for: unit.ticket)?.isUrgent == true { return self.placeOverdue([unit]).refused.isEmpty }
+        if self.rules.cause(for: unit.ticket)?.isUrgent == true {
+            return self.takeBack(forMissingMembers: unit) || self.placeOverdue([unit]).refused.isEmpty
+        }
         let start = self.state.checkpoint
         let used = unit.subject.place(on: &self.state, self.gangQuery).compactMap(self.state.node(of:))
         self.state.rollback(to: start)

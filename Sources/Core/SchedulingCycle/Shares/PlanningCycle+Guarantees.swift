@@ -45,12 +45,9 @@ extension PlanningCycle {
         // A gang of which only a head or launcher runs holds no GPUs, so it counts as new.
         let holders: Set<DemandUnit.Subject> = Set(
             units.filter { self.membersBelowMinimum(of: $0).contains(where: \.usesDevices) }.map(\.subject))
-        // A gang that has lost members goes first in its priority.
-        let isResuming = { [rules = self.rules] (unit: DemandUnit) in
-            holders.contains(unit.subject) && rules.cause(for: unit.ticket) == .lostMember
-        }
         let own = units.filter { $0.ticket.thousandths > 0 && !self.isForeign($0) }
-        var resuming: [DemandUnit] = own.filter(isResuming)
+        // A gang that has lost members goes first in its priority.
+        var resuming: [DemandUnit] = own.filter(self.isResuming)
         if !borrowers.isEmpty, !resuming.isEmpty {
             // One that borrows waits behind the higher priorities that borrow.
             let shares: [OwnerShares] = self.sharesOfEachModel()
@@ -68,7 +65,7 @@ extension PlanningCycle {
         var shares: [OwnerShares] = self.sharesOfEachModel()
         // Those that have victims or running members already keep their place.
         for stage in [own.filter { $0.isNominated || $0.isBegun }, own.filter { !$0.isNominated && !$0.isBegun }] {
-            self.sharesAfterPreemption().offer(stage.filter { !isResuming($0) }) { unit in
+            self.sharesAfterPreemption().offer(stage.filter { !self.isResuming($0) }) { unit in
                 let (placedCount, holdCount) = (self.placedPods.count, self.holds.all.count)
                 let scopes: [GuaranteeScope] = self.scopes(guaranteeing: unit, shares)
                 guard !scopes.isEmpty else { return false }

@@ -27,11 +27,18 @@ extension PlanningCycle {
 
     /// Takes back the guarantee of a gang that is still incomplete after the usual wait. Until then it may preempt.
     mutating func takeBack(forMissingMembers unit: DemandUnit) -> Bool {
-        guard self.isTakeBackDue(for: unit) || !self.mayPreemptNow(unit),
+        guard self.rules.reclaimSeconds(of: unit.ticket) != nil, self.isResuming(unit), !self.isForeign(unit),
+            self.isTakeBackDue(for: unit) || !self.mayPreemptNow(unit),
             case let scopes = self.scopes(guaranteeing: unit, self.sharesOfEachModel()), !scopes.isEmpty,
-            !PreemptionSearch.fits(unit.subject, on: &self.state)
+            self.explainIfNothingFits(unit)
         else { return false }
         return self.takeBack(for: unit, on: scopes.map(\.nodes))
+    }
+
+    /// Whether the unit's gang has lost members, and still holds GPUs.
+    func isResuming(_ unit: DemandUnit) -> Bool {
+        unit.isBegun && self.rules.cause(for: unit.ticket) == .lostMember
+            && self.membersBelowMinimum(of: unit).contains(where: \.usesDevices)
     }
 
     func isTakeBackDue(for unit: DemandUnit) -> Bool {
