@@ -212,6 +212,7 @@ struct ScriptedCluster: LoopWorld {
             state.replica = Replica(service: service, isReady: state.node != nil)
         }
         if line.flag("host-port") { state.constraints.hostPorts = [HostPort(port: 9100)] }
+        state.isDaemonOrStaticPod = line.flag("daemon")
         if line.flag("repeats") { state.stopCost = StopCost(.noCheckpoints) }
         if let count = try line.count("retries") {
             let lost: Int = try line.count("lost-retries") ?? 0

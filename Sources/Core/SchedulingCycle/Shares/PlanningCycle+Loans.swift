@@ -123,16 +123,11 @@ extension PlanningCycle {
         var found: [DemandUnit.Subject: LoanRefusal] = [:]
         var totals: [PodDemand: Int] = [:]
         let open: NodeBitset? = self.scopes().first { $0.model == model }?.nodes
-        let nodes: [NodeState] = open?.members.map { self.snapshot.nodes[$0] } ?? self.snapshot.nodes
+        let nodes: [Int] = open?.members ?? Array(self.snapshot.nodes.indices)
         var suited: [PodDemand: Bool] = [:]
         func suitsSomeNode(_ pod: PodState) -> Bool {
             let demand: PodDemand = PodDemand(pod)
-            func isLargeEnough(_ node: NodeState) -> Bool {
-                [ResourceName.cpu, .memory].allSatisfy { pod.requests[$0] <= node.allocatable[$0] }
-            }
-            let suits: Bool =
-                suited[demand]
-                ?? (pod.usesDevices && nodes.contains { pod.couldUseDevices(of: $0) && isLargeEnough($0) })
+            let suits: Bool = suited[demand] ?? (pod.usesDevices && nodes.contains { self.suits(pod, ifEmptied: $0) })
             suited[demand] = suits
             return suits
         }
@@ -190,6 +185,19 @@ extension PlanningCycle {
             return true
         }
         return found
+    }
+
+    /// Whether the pod could run on the node if only daemons were left there.
+    private func suits(_ pod: PodState, ifEmptied index: Int) -> Bool {
+        let node: NodeState = self.snapshot.nodes[index]
+        guard pod.couldUseDevices(of: node) else { return false }
+        let daemons: [PodState] = self.state.pods(on: index).map { self.snapshot.pods[$0] }.filter(
+            \.isDaemonOrStaticPod)
+        let ports: [HostPort] = node.reservedPorts + daemons.flatMap(\.constraints.hostPorts)
+        return !pod.constraints.hostPorts.contains { ports.contains(where: $0.conflicts) }
+            && [ResourceName.cpu, .memory].allSatisfy { name in
+                pod.requests[name] <= daemons.reduce(node.allocatable[name]) { max(0, $0 - $1.requests[name]) }
+            }
     }
 
     /// Also counts the pods as firm that only a budget, too few retries or their gang protects.
