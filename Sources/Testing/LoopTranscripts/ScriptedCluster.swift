@@ -21,6 +21,7 @@ struct ScriptedCluster: LoopWorld {
     var records = RecordsInMemory()
     /// Pods whose evictions the API server refuses.
     private var guarded: Set<PodKey> = []
+    private var unreachablePods: Set<PodKey> = []
     /// The nodes that stay after their machines.
     private var lingering: Set<NodeName> = []
     private var lingeringPods: Set<PodKey> = []
@@ -237,6 +238,7 @@ struct ScriptedCluster: LoopWorld {
             state: state, uid: "uid-\(self.version)", version: 0, mechanism: line.flag("gated") ? .gate : .binding)
         if line.flag("ordinary") { pod.mechanism = .scheduler }
         if line.flag("guarded") { self.guarded.insert(state.key) }
+        if line.flag("unreachable") { self.unreachablePods.insert(state.key) }
         if line.flag("lingers") { self.lingeringPods.insert(state.key) }
         if let gang = try line.value("launches") {
             pod.launcher = Launcher(of: PodGroupKey(namespace: "ml", name: gang), isFailing: line.flag("failing"))
@@ -372,6 +374,10 @@ struct ScriptedCluster: LoopWorld {
 
     mutating func perform(_ action: Action) {
         guard var pod = self.pods[action.target.key] else { return self.events.append(.finished(action.id, .notFound)) }
+        if self.unreachablePods.contains(pod.state.key) {
+            self.note("a call about \(pod.state.key.name) fails")
+            return self.events.append(.finished(action.id, .unavailable))
+        }
         if case .evict = action.kind, self.guarded.contains(pod.state.key) { return self.perform(dryRun: action) }
         self.events.append(.finished(action.id, .succeeded))
         switch action.kind {

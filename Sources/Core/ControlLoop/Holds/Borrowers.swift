@@ -45,7 +45,7 @@ extension ClusterView {
             else { continue }
             if pod.needsSchedulerToBind {
                 postponed.insert(node)
-            } else if self.mayBind(released: pod, to: node, self.now) {
+            } else if self.decisions[pod.state.key] == nil, self.mayBind(released: pod, to: node) {
                 bindings.append((pod, node))
             }
         }
@@ -60,10 +60,9 @@ extension ClusterView {
             || !rivals.isEmpty && !FreeCapacity(on: state, beside: self.pods(on: node) + nominees).covers(pod.state)
     }
 
-    private func mayBind(released pod: ObservedPod, to node: NodeName, _ now: Instant) -> Bool {
-        let key = pod.state.key
-        return pod.isPinnedByUs && !self.isLeaving(pod) && self.decisions[key] == nil
-            && !self.decisions.isLeftAlone(key, now) && self.holdsPinnedNode(pod, now) && self.isOpen(node, for: pod)
+    func mayBind(released pod: ObservedPod, to node: NodeName) -> Bool {
+        pod.isPinnedByUs && !self.isLeaving(pod) && !self.decisions.isLeftAlone(pod.state.key, self.now)
+            && self.holdsPinnedNode(pod, self.now) && self.isOpen(node, for: pod)
             && !self.closedNodes().contains(node) && self.hasCapacity(node, for: pod)
             && self.incompleteGangs(among: Set([self.gangs.gang(of: pod.state)].compactMap(\.self))).isEmpty
     }
