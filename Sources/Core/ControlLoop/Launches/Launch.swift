@@ -101,6 +101,14 @@ struct Launch: Equatable {
         }
     }
 
+    /// Gives up the launch. The claim keeps the machines that an earlier call has bought, as far as a list has shown them.
+    mutating func close(_ view: PoolView) {
+        self.claim.phase = .closing
+        for id in self.listedMachines.sorted() where !self.claim.machines.contains(where: { $0.id == id }) {
+            self.add([id], as: view.phase(ofUnexpected: id), view.now)
+        }
+    }
+
     mutating func remove(_ machine: MachineID) {
         self.claim.machines.removeAll { $0.id == machine }
         self.machineSeen[machine] = nil

@@ -340,10 +340,10 @@ struct NodeLaunches: Sendable {
             return
         }
         if isNew, launch.isWanted == false || launch.listedMachines.isEmpty && self.isOverLimit(launch.claim, view) {
-            launch.claim.phase = .closing
+            launch.close(view)
         }
         // An order that the provider has confirmed is followed to its end.
-        if view.cluster.isPaused, launch.claim.phase == .launching, !launch.isOrdered { launch.claim.phase = .closing }
+        if view.cluster.isPaused, launch.claim.phase == .launching, !launch.isOrdered { launch.close(view) }
         let isOver = launch.isOver
         if isOver, !launch.wasAsked { return self.drop(token, now) }
         launch.call.retryMillis = .min
