@@ -101,12 +101,13 @@ struct Launch: Equatable {
         }
     }
 
-    /// Gives up the launch. The claim keeps the machines that an earlier call has bought, as far as a list has shown them.
-    mutating func close(_ view: PoolView) {
+    /// Gives up the launch. The claim keeps the listed machines that have nodes. A later list decides about the others.
+    mutating func close(_ view: PoolView, doubtMillis: Int64) {
+        let joined: [MachineID] = self.listedMachines.filter { view.cluster.node(of: $0) != nil }.sorted()
         self.claim.phase = .closing
-        for id in self.listedMachines.sorted() where !self.claim.machines.contains(where: { $0.id == id }) {
-            self.add([id], as: view.phase(ofUnexpected: id), view.now)
-        }
+        self.add(joined, as: .joined, view.now)
+        guard joined.count < self.listedMachines.count else { return }
+        self.uncertainUntil = max(self.uncertainUntil, view.now + doubtMillis)
     }
 
     mutating func remove(_ machine: MachineID) {

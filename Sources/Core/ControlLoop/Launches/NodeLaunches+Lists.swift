@@ -70,7 +70,9 @@ extension NodeLaunches {
             (launch.tries, launch.isOrdered, launch.isWanted) = (1, true, true)
         }
         if launch.claim.phase == .closing {
-            launch.close(view)
+            for id in ids.sorted() where !launch.claim.machines.contains(where: { $0.id == id }) {
+                launch.add([id], as: view.phase(ofUnexpected: id), now)
+            }
         } else if launch.claim.phase == .launched {
             // A machine that was considered gone may have registered again.
             let returned = ids.filter { id in

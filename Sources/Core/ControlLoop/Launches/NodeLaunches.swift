@@ -340,10 +340,12 @@ struct NodeLaunches: Sendable {
             return
         }
         if isNew, launch.isWanted == false || launch.listedMachines.isEmpty && self.isOverLimit(launch.claim, view) {
-            launch.close(view)
+            launch.close(view, doubtMillis: self.configuration.doubtMillis)
         }
         // An order that the provider has confirmed is followed to its end.
-        if view.cluster.isPaused, launch.claim.phase == .launching, !launch.isOrdered { launch.close(view) }
+        if view.cluster.isPaused, launch.claim.phase == .launching, !launch.isOrdered {
+            launch.close(view, doubtMillis: self.configuration.doubtMillis)
+        }
         let isOver = launch.isOver
         if isOver, !launch.wasAsked { return self.drop(token, now) }
         launch.call.retryMillis = .min
