@@ -62,7 +62,7 @@ extension ClusterView {
 
     func mayBind(released pod: ObservedPod, to node: NodeName) -> Bool {
         pod.isPinnedByUs && !self.isLeaving(pod) && !self.decisions.isLeftAlone(pod.state.key, self.now)
-            && self.holdsPinnedNode(pod, self.now) && self.isOpen(node, for: pod)
+            && self.holdsPinnedNode(pod, self.now, ignoresBinding: true) && self.isOpen(node, for: pod)
             && !self.closedNodes().contains(node) && self.hasCapacity(node, for: pod)
             && self.incompleteGangs(among: Set([self.gangs.gang(of: pod.state)].compactMap(\.self))).isEmpty
     }
