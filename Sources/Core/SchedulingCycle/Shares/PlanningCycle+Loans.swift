@@ -190,9 +190,11 @@ extension PlanningCycle {
     /// Whether the pod could run on the node if only daemons were left there.
     private func suits(_ pod: PodState, ifEmptied index: Int) -> Bool {
         let node: NodeState = self.snapshot.nodes[index]
-        guard pod.couldUseDevices(of: node) else { return false }
-        let daemons: [PodState] = self.state.pods(on: index).map { self.snapshot.pods[$0] }.filter(
-            \.isDaemonOrStaticPod)
+        guard pod.couldUseDevices(of: node), pod.requests[.cpu] <= node.allocatable[.cpu],
+            pod.requests[.memory] <= node.allocatable[.memory]
+        else { return false }
+        let daemons: [PodState] = self.state.pods(on: index).map { self.snapshot.pods[$0] }
+            .filter { $0.isDaemonOrStaticPod && !$0.isTerminating }
         let ports: [HostPort] = node.reservedPorts + daemons.flatMap(\.constraints.hostPorts)
         return !pod.constraints.hostPorts.contains { ports.contains(where: $0.conflicts) }
             && [ResourceName.cpu, .memory].allSatisfy { name in
