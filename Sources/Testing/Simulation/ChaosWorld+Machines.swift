@@ -23,8 +23,7 @@ extension ChaosWorld {
             return result
         }
         guard self.cloud.livingCount(of: claim.pool) > before else { return result }
-        // The cloud had too few machines left.
-        if part == claim.count, machines.count < claim.minCount { self.count("launch fulfilled in part") }
+        if machines.count < claim.minCount { self.auditor.machineUse.shortTokens.insert(claim.token) }
         self.auditor.checkLaunch(claim.token, of: claim.pool, self, atMillis: self.now)
         for machine in machines { _ = self.start(machine) }
         return result

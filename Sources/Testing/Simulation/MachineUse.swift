@@ -36,6 +36,8 @@ struct MachineUse {
     private var lastPoolDenialMillis: Int64 = .min
     /// When evictions got a server error, as that of a pod with two budgets does.
     var evictionErrorMillis: [Int64] = []
+    /// The launches to which the cloud gave too few machines for their gang.
+    var shortTokens: Set<String> = []
     private var denialMillis: [PodKey: Int64] = [:]
     private var faultyNodes: Set<NodeName> = []
     private var recoveryMillis: [NodeName: Int64] = [:]
@@ -229,7 +231,7 @@ struct MachineUse {
     /// Call it when the machine ends.
     func finding(about machine: SimulatedCloud.Instance, _ world: ChaosWorld) -> String? {
         guard let order = self.orders[machine.token], !self.usedNodes.contains(NodeName(machine.id.rawValue)),
-            !order.isReplacementOrSpare
+            !order.isReplacementOrSpare, !self.shortTokens.contains(machine.token)
         else { return nil }
         // An earlier call has brought the machine after the cloud refused the launch.
         if machine.bornMillis > world.auditor.refusals.refusedMillis[machine.token] ?? .max { return nil }
