@@ -1,7 +1,8 @@
-import PlacementVerifier
 import SchedulingModel
 import TestSupport
 import Testing
+
+@testable import PlacementVerifier
 
 @Suite("Verifier: devices that pods claim")
 struct ClaimRuleTests {
@@ -82,5 +83,15 @@ struct ClaimRuleTests {
         #expect(Self.kinds([1, 2], besides: [holder]) { $0.sharedName = "ml/ours" } == [])
         #expect(
             Self.kinds([0, 3], besides: [holder]) { $0.sharedName = "ml/ours" } == [.claimAllocatedElsewhere("gpu")])
+    }
+
+    @Test("a reserved pod may join a claim that has lost a device", arguments: [1, 2])
+    func reservedJoins(device: Int) {
+        var pods: [PodState] = [.claiming("old", 2, on: "a", holding: [1]), .claiming("new", 2)]
+        for index in pods.indices { pods[index].constraints.deviceClaims[0].sharedName = "ml/ours" }
+        var place = Assignment(pod: pods[1].key, node: NodeName("a"))
+        place.claimedDevices = [ClaimedDevice(claim: 0, request: 0, device: device)]
+        let verifier = PlacementVerifier(snapshot: ClusterSnapshot(nodes: [.claimable("a", .gpus(4))], pods: pods))
+        #expect(verifier.roomViolations(of: [place], after: [], without: [pods[0].key]).isEmpty == (device == 1))
     }
 }
