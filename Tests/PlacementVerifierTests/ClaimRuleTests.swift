@@ -1,8 +1,7 @@
+import PlacementVerifier
 import SchedulingModel
 import TestSupport
 import Testing
-
-@testable import PlacementVerifier
 
 @Suite("Verifier: devices that pods claim")
 struct ClaimRuleTests {
@@ -85,13 +84,18 @@ struct ClaimRuleTests {
             Self.kinds([0, 3], besides: [holder]) { $0.sharedName = "ml/ours" } == [.claimAllocatedElsewhere("gpu")])
     }
 
-    @Test("a reserved pod may join a claim that has lost a device", arguments: [1, 2])
+    @Test("a queued pod may join a claim that has lost a device, but a preemptor may not", arguments: [1, 2])
     func reservedJoins(device: Int) {
-        var pods: [PodState] = [.claiming("old", 2, on: "a", holding: [1]), .claiming("new", 2)]
+        var pods: [PodState] = [.claiming("old", 2, on: "a", holding: [1]), .claiming("new", 2, priority: 10)]
         for index in pods.indices { pods[index].constraints.deviceClaims[0].sharedName = "ml/ours" }
         var place = Assignment(pod: pods[1].key, node: NodeName("a"))
         place.claimedDevices = [ClaimedDevice(claim: 0, request: 0, device: device)]
         let verifier = PlacementVerifier(snapshot: ClusterSnapshot(nodes: [.claimable("a", .gpus(4))], pods: pods))
-        #expect(verifier.roomViolations(of: [place], after: [], without: [pods[0].key]).isEmpty == (device == 1))
+        var plan = Plan()
+        plan.reservations = [Reservation(group: nil, cause: .longWait, places: [place], awaitedPods: [pods[0].key])]
+        #expect(verifier.violations(ofReservationsIn: plan, atSeconds: 0).isEmpty == (device == 1))
+        plan.reservations = [Reservation(group: nil, cause: .preemption, places: [place], awaitedPods: [pods[0].key])]
+        plan.reservations[0].disruptions = [Disruption(kind: .pod, group: nil, pods: [pods[0].key], priority: 0)]
+        #expect(verifier.violations(in: plan).contains { $0.kind == .claimUnserved("gpu", request: "gpu") })
     }
 }

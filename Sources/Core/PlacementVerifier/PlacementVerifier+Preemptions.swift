@@ -143,39 +143,9 @@ extension PlacementVerifier {
             return pod
         }
         let future = ClusterSnapshot(
-            nodes: self.nodes(keepingClaimsFor: reserved), pods: pods, groups: self.snapshot.groups,
-            topology: self.snapshot.topology)
+            nodes: self.snapshot.nodes, pods: pods, groups: self.snapshot.groups, topology: self.snapshot.topology)
         return PlacementVerifier(snapshot: future).violations(of: reserved).filter {
             if case .deviceNotByPluginRule = $0.kind { false } else { true }
         }
-    }
-
-    /// A reserved pod may join a shared claim before its last user ends. That claim keeps the devices that it has, even
-    /// if it would not get them again.
-    private func nodes(keepingClaimsFor reserved: [Assignment]) -> [NodeState] {
-        struct Use: Hashable {
-            let node: NodeName?
-            let claim: String
-            let devices: [ClaimedDevice]
-        }
-        func uses(of pod: PodState, on node: NodeName?, _ devices: [ClaimedDevice]) -> [Use] {
-            guard !devices.isEmpty else { return [] }
-            return pod.constraints.deviceClaims.enumerated().compactMap { position, claim in
-                var own: [ClaimedDevice] = devices.filter { $0.claim == position }
-                for index in own.indices { own[index].claim = 0 }
-                return claim.sharedName.map { Use(node: node, claim: $0, devices: own) }
-            }
-        }
-        let wanted: [Use] = reserved.filter { !$0.claimedDevices.isEmpty }.flatMap { place in
-            self.pods([place.pod]).flatMap { uses(of: $0, on: place.node, place.claimedDevices) }
-        }
-        var nodes: [NodeState] = self.snapshot.nodes
-        guard !wanted.isEmpty else { return nodes }
-        let present: Set<Use> = Set(self.snapshot.pods.flatMap { uses(of: $0, on: $0.node, $0.claimedDevices) })
-        for use in wanted where present.contains(use) {
-            guard let node = use.node.flatMap(self.snapshot.nodeIndex) else { continue }
-            nodes[node].heldClaims.append(HeldClaim(name: use.claim, devices: use.devices))
-        }
-        return nodes
     }
 }

@@ -43,7 +43,29 @@ extension PlacementVerifier {
         let (named, groups) = (Set(checked.flatMap(\.places).map(\.pod)), Set(checked.compactMap(\.group)))
         return self.roomViolations(of: places, after: plan.assignments, without: Set(gone)).filter {
             $0.pod.map(named.contains) ?? $0.group.map { groups.contains(self.forest.root(of: $0)) } ?? true
+        }.filter { !self.concernsJoinedClaim($0, among: places) }
+    }
+
+    /// Whether the violation only says that a shared claim would not get its present devices again. A reserved pod may
+    /// join that claim before its last user ends.
+    private func concernsJoinedClaim(_ violation: Violation, among places: [Assignment]) -> Bool {
+        let name: String
+        switch violation.kind {
+        case .claimUnserved(let claim, _), .unsuitableDevice(let claim, _): name = claim
+        default: return false
         }
+        guard let place = places.first(where: { $0.pod == violation.pod }),
+            let claims = self.pods([place.pod]).first?.constraints.deviceClaims,
+            let position = claims.firstIndex(where: { $0.name == name }), let shared = claims[position].sharedName
+        else { return false }
+        let devices: [Int] = place.claimedDevices.filter { $0.claim == position }.map(\.device).sorted()
+        return !devices.isEmpty
+            && self.snapshot.pods.contains { user in
+                guard user.node == place.node,
+                    let own = user.constraints.deviceClaims.firstIndex(where: { $0.sharedName == shared })
+                else { return false }
+                return user.claimedDevices.filter { $0.claim == own }.map(\.device).sorted() == devices
+            }
     }
 
     private func violations(of reservation: Reservation, atSeconds now: Int64) -> [Violation] {
