@@ -135,6 +135,14 @@ struct ScriptedCluster: LoopWorld {
         case "end":
             let key: PodKey = try self.knownPod(&line).state.key
             if line.flag("unseen") { self.pods[key] = nil } else { self.remove(key) }
+        case "refuse":
+            let pod: ObservedPod = try self.knownPod(&line)
+            guard let node = pod.state.node else { throw line.error("the pod has no node") }
+            let refusal: KubeletRefusal = KubeletRefusal(
+                uid: pod.uid, controller: pod.state.controller, requests: pod.state.requests, node: node,
+                reason: "UnexpectedAdmissionError", message: "", atSeconds: self.wallSeconds)
+            self.remove(pod.state.key)
+            self.events.append(.podRefused(refusal))
         case "crash", "succeed":
             self.settle()
             let key = PodKey(namespace: "ml", name: try line.name())
@@ -249,6 +257,7 @@ struct ScriptedCluster: LoopWorld {
         pod.restartsWithGang = line.flag("restarts-with-gang")
         if let node = try line.value("pinned") {
             (pod.mechanism, pod.pinnedNode, pod.isPinnedByUs) = (.scheduler, NodeName(node), true)
+            if line.flag("nominated") { pod.state.nominatedNode = pod.pinnedNode }
         }
         self.put(pod)
     }

@@ -123,6 +123,12 @@ extension ChaosWorld {
     }
 
     mutating func deliverToScheduler(_ change: SimulatedStore.Change) {
+        // The end of a nomination wakes no other pod. kube-scheduler tries those again after five minutes.
+        if case .pod(let pod) = change, pod.pinnedNode != nil, pod.state.node == nil,
+            pod.state.nominatedNode == nil, self.scheduler.view.pods[pod.state.key]?.state.nominatedNode != nil
+        {
+            self.queue.schedule(.flush, atMillis: self.now + 300_000)
+        }
         self.scheduler.take(change)
         self.wakeScheduler()
     }

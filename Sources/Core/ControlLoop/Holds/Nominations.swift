@@ -97,7 +97,7 @@ struct Nominations: Sendable {
     ///
     /// - Pods that Berth places: always.
     /// - Pods pinned to a node: only to remove a nomination that would block capacity in vain, because it is to
-    ///   another node or the pod's scheduler refuses the pod.
+    ///   another node, the pod's scheduler refuses the pod, or the pod has long been stuck.
     /// - Gangs placed by a kube-scheduler that asks the extender: if Berth preempts. Without a nomination pods of lower
     ///   priority would take the capacity.
     /// - Single pods placed by kube-scheduler: only if `nominations: planned` is configured, and only nominations that
@@ -107,8 +107,11 @@ struct Nominations: Sendable {
     private func mayChangeNomination(_ pod: ObservedPod, before: NodeName?, _ view: ClusterView) -> Bool {
         guard pod.mechanism == .scheduler else { return true }
         if pod.pinnedNode != nil {
-            let isRefused = view.pinned.holds[pod.state.key]?.isRefused == true && !view.holdsPinnedNode(pod, view.now)
-            return isRefused || pod.state.nominatedNode != pod.pinnedNode
+            let isStuck: Bool =
+                view.pinned.holds[pod.state.key].map {
+                    $0.isRefused || $0.isFutile && view.now - $0.sinceMillis >= view.configuration.leavingMillis
+                } ?? false
+            return isStuck && !view.holdsPinnedNode(pod, view.now) || pod.state.nominatedNode != pod.pinnedNode
         }
         // If Berth does not preempt, the nominations that kube-scheduler wrote stay.
         if pod.state.group != nil { return view.configuration.planner.preempts && pod.asksExtender }
