@@ -94,7 +94,8 @@ struct Moves: Sendable {
             && Set(pods.compactMap(view.gangs.gang)).allSatisfy(view.hasLostMinimum)
     }
 
-    /// Whether the kept nodes still have what the successors request. Another scheduler may have put a pod there.
+    /// Whether the kept nodes still have what the successors request. Another scheduler may have put a pod there,
+    /// or the kubelet may have refused a similar one.
     ///
     /// The pods of all reasons count together: they leave each other's places, and may need the same new one.
     static func haveRoom(for eviction: Eviction, _ holds: Holds, _ view: ClusterView) -> Bool {
@@ -114,6 +115,13 @@ struct Moves: Sendable {
         return Dictionary(grouping: pods) { holds.destination(of: $0, in: view.gangs.gang(of: $0)) }.allSatisfy {
             name, coming in
             guard let node = name.flatMap({ view.nodes[$0] }) else { return name == nil }
+            func avoidsNode(_ pod: PodState) -> Bool {
+                var successor: PodState = pod
+                successor.startAgain()
+                successor.markRefused(ifAmong: view.pausedControllers)
+                return successor.avoids(node)
+            }
+            guard !coming.contains(where: avoidsNode) else { return false }
             func isBorrower(_ pod: PodState) -> Bool {
                 !isSaving && view.configuration.planner.preempts && pod.isEvictable
                     && coming.allSatisfy { $0.mayPreempt && $0.priority > pod.priority }
