@@ -168,12 +168,11 @@ struct Holds: Sendable {
     ) -> NodeName? {
         guard !self.successors.isEmpty, case let standIn = Self.moved(pod, gang), var moved = self.successors[standIn]
         else { return nil }
-        let stopped: Int? = moved.firstIndex { $0.runningPod(pods) == nil }
-        // A further pod of a job or gang is no successor. If it fills the destination, the move is cancelled.
-        if stopped == nil, pod.replica == nil { return nil }
-        var index: Int = moved.firstIndex { $0.node == node } ?? stopped ?? 0
+        // A further pod is no successor. If it fills the destination, the move is cancelled.
+        guard let stopped = moved.firstIndex(where: { $0.runningPod(pods) == nil }) else { return nil }
+        var index: Int = moved.firstIndex { $0.node == node } ?? stopped
         // A replica that has yet to move gets the place that this pod has left unused.
-        if let stopped, moved[index].runningPod(pods) != nil {
+        if moved[index].runningPod(pods) != nil {
             (moved[index].node, index) = (moved[stopped].node, stopped)
         }
         let taken: Successor = moved.remove(at: index)
