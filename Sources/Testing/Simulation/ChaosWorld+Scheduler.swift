@@ -123,7 +123,7 @@ extension ChaosWorld {
     }
 
     mutating func deliverToScheduler(_ change: SimulatedStore.Change) {
-        // The end of a nomination wakes no other pod. kube-scheduler tries those again after five minutes.
+        // In Kubernetes 1.30 the end of a nomination wakes no other pod. Those are tried again after five minutes.
         if case .pod(let pod) = change, pod.pinnedNode != nil, pod.state.node == nil,
             pod.state.nominatedNode == nil, self.scheduler.view.pods[pod.state.key]?.state.nominatedNode != nil
         {

@@ -115,10 +115,10 @@ struct Moves: Sendable {
         return Dictionary(grouping: pods) { holds.destination(of: $0, in: view.gangs.gang(of: $0)) }.allSatisfy {
             name, coming in
             guard let node = name.flatMap({ view.nodes[$0] }) else { return name == nil }
+            // The plans of moves ignore a pause that holds for one controller. If this did not, it would cancel each plan.
             func avoidsNode(_ pod: PodState) -> Bool {
                 var successor: PodState = pod
                 successor.startAgain()
-                successor.markRefused(ifAmong: view.pausedControllers)
                 return successor.avoids(node)
             }
             guard !coming.contains(where: avoidsNode) else { return false }
