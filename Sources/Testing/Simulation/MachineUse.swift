@@ -164,32 +164,19 @@ struct MachineUse {
     /// Whether a machine of the order's gang has gone to pods that Berth could not keep off.
     private func hasLostMachine(_ order: Order, _ world: ChaosWorld) -> Bool {
         let gangs: Set<PodGroupKey> = Set(order.pods.compactMap { world.store.pods[$0]?.state.group })
-        return world.cloud.living.contains { !self.intruders(on: $0, of: gangs.contains, world).isEmpty }
-    }
-
-    /// Whether kube-scheduler has given all pods of the order the machines of a gang, which came first.
-    private func hasTakenMachines(_ order: Order, _ world: ChaosWorld) -> Bool {
-        let early: [PodState] = world.cloud.living
-            .filter { self.registrationMillis[NodeName($0.id.rawValue)] ?? .min > order.millis }
-            .flatMap { self.intruders(on: $0, of: { _ in true }, world) }
-        let unguided: [PodKey] = early.map(\.key).filter { world.store.pods[$0]?.isPlacedByBerth == false }
-        return !order.pods.isEmpty && order.pods.allSatisfy(unguided.contains)
-    }
-
-    /// The pods that Berth could not keep off the machine, if they leave no room for the gang that it was bought for.
-    private func intruders(
-        on machine: SimulatedCloud.Instance, of isGang: (PodGroupKey) -> Bool, _ world: ChaosWorld
-    ) -> [PodState] {
-        let members: [PodState] = self.buyers(of: machine, world).filter { $0.group.map(isGang) ?? false }
-        guard let priority = members.map(\.priority).max(), let node = world.store.nodes[NodeName(machine.id.rawValue)]
-        else { return [] }
-        let isGated: Bool = world.workloads.contains { $0.group == members[0].group && $0.mechanism == .gate }
-        let passing: [PodState] = world.store.workPods(on: node.name).filter { pod in
-            guard pod.state.priority <= priority else { return true }
-            guard !pod.isPlacedByBerth, !pod.observed.asksExtender || !pod.state.usesDevices else { return false }
-            return !isGated || self.racingPods.contains(pod.state.key)
-        }.map(\.state)
-        return members.contains { !node.takes($0, beside: passing) } ? passing : []
+        return world.cloud.living.contains { machine in
+            let members: [PodState] = self.buyers(of: machine, world).filter { $0.group.map(gangs.contains) ?? false }
+            guard let priority = members.map(\.priority).max(),
+                let node = world.store.nodes[NodeName(machine.id.rawValue)]
+            else { return false }
+            let isGated: Bool = world.workloads.contains { $0.group == members[0].group && $0.mechanism == .gate }
+            let passing: [PodState] = world.store.workPods(on: node.name).filter { pod in
+                guard pod.state.priority <= priority else { return true }
+                guard !pod.isPlacedByBerth, !pod.observed.asksExtender || !pod.state.usesDevices else { return false }
+                return !isGated || self.racingPods.contains(pod.state.key)
+            }.map(\.state)
+            return !passing.isEmpty && members.contains { !node.takes($0, beside: passing) }
+        }
     }
 
     /// Whether the order's gang still waits, and counted on an earlier machine that went to its own buyers before it had
@@ -261,7 +248,7 @@ struct MachineUse {
         guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded,
             !hasLaterWork, !Self.hasFilledGap(order, world), !Self.hasReplacedLostPlacement(order, world),
             !self.hasRecoveryOrDenial(order, world), !self.hasMissedLabel(order, world),
-            !self.hasMissedShare(order, world), !self.hasTakenMachines(order, world),
+            !self.hasMissedShare(order, world),
             !self.hasLostMachine(order, world), !self.hasOtherMachines(order, token: machine.token, world)
         else { return nil }
         let fate: String = order.pods.allSatisfy { self.startMillis[$0] != nil } ? "had other nodes" : "did not start"
