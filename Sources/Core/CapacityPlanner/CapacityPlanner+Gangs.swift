@@ -78,7 +78,9 @@ extension CapacityPlanner {
         for pod in snapshot.pods where !emptyPrices.isEmpty && pod.usesDevices && !pod.isDaemonOrStaticPod {
             if let node = pod.node { emptyPrices[node] = nil }
         }
-        for var gang in gangs {
+        var passed: [CapacityDemand.Gang] = []
+        for whole in gangs {
+            var gang: CapacityDemand.Gang = whole
             gang.pods = gang.pods.filter(trial.isPending)
             let free: FreePlaces = FreePlaces(of: gang, beside: left.offerings, emptyPrices, &capacity, snapshot)
             existing.fitting.formUnion(free.anywhere.keys)
@@ -87,7 +89,10 @@ extension CapacityPlanner {
             let launches: GangLaunches = GangLaunches(
                 gang, besides: free, available: left, interruptions: self.interruptions, snapshot: snapshot)
             existing.fullPools[gang.key] = launches.fullPools
-            guard let choice = markets.choose(among: launches, in: snapshot, left, self.interruptions) else { continue }
+            guard let choice = markets.choose(among: launches, in: snapshot, left, self.interruptions) else {
+                passed.append(whole)
+                continue
+            }
             var new: ArraySlice<NodeName> = trial.add(choice.launches, for: gang.key)[...]
             let first: NodeName? = new.first
             // The planner divides the members among all these nodes.
@@ -111,6 +116,12 @@ extension CapacityPlanner {
             }
         }
         available.take(used: trial.usedNodes)
+        // A gang that could not use its machines may have taken the room that a limit had for the others.
+        guard !passed.isEmpty, gangs.count(where: { $0.pods.allSatisfy(trial.isPending) }) > passed.count else {
+            return existing
+        }
+        let later: UseOfExistingNodes = try self.buyAtOnce(passed, &available, &trial)
+        existing.fullPools.merge(later.fullPools) { $1 }
         return existing
     }
 
