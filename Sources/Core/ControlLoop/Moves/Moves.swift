@@ -115,7 +115,7 @@ struct Moves: Sendable {
         return Dictionary(grouping: pods) { holds.destination(of: $0, in: view.gangs.gang(of: $0)) }.allSatisfy {
             name, coming in
             guard let node = name.flatMap({ view.nodes[$0] }) else { return name == nil }
-            // The plans of moves ignore a pause that holds for one controller. If this did not, it would cancel each plan.
+            // Move plans ignore the refusals of one controller's pods, so this must too. It would cancel every plan.
             func avoidsNode(_ pod: PodState) -> Bool {
                 var successor: PodState = pod
                 successor.startAgain()

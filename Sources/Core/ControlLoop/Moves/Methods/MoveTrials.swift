@@ -99,7 +99,8 @@ struct MoveTrials {
         let hierarchy = GroupHierarchy(snapshot.groups)
         let protected = snapshot.pods.filter { pod in
             let isInterrupted = hierarchy.gang(of: pod).map { view.interrupted.answers[$0] != nil } ?? false
-            return isInterrupted || !view.canMove(pod.key)
+            // Trials do not know which kubelets refuse the pods of a controller.
+            return isInterrupted || !view.canMove(pod.key) || view.pausedControllers.contains(pod.controller)
         }
         limits.protectedPods = Set(protected.map(\.key))
         // Do not move pods to empty nodes that Berth bought: these are kept warm for other pods, or will be scaled down.
