@@ -169,14 +169,16 @@ struct PurchaseTests {
 
     @Test("an elastic gang that cannot reach its minimum leaves the pool's last node to another gang")
     func lastNodeAfterVainPurchase() throws {
-        var (stuck, group) = self.gang(5, gpus: 8)
+        var (stuck, group) = self.gang(5, gpus: 1)
         group.minMember = 4
-        for index in stuck.indices { stuck[index].priority = 10 }
+        for index in stuck.indices {
+            (stuck[index].priority, stuck[index].constraints.hostPorts) = (10, [HostPort(port: 80)])
+        }
         let others = (0..<2).map { (rank: Int) in PodState.gpu("u-\(rank)", count: 8, group: "second", rank: rank) }
         let second = PodGroup(key: PodGroupKey(namespace: "ml", name: "second"), minMember: 2)
         let plan = try Shop.purchases(
             pods: stuck + others, groups: [group, second], nodes: [.gpu("free", count: 8)],
-            pools: [Shop.pool([self.large], maxNodes: 1)])
+            pools: [Shop.pool([self.large, self.small], maxNodes: 1)])
         #expect(plan.purchases.map(\.group) == [second.key])
     }
 

@@ -11,7 +11,15 @@ extension CapacityPlanner {
         let gangs: [CapacityDemand.Gang] = all.filter { $0.pods.contains(where: trial.isPending) }
         guard !gangs.isEmpty, case let snapshot = trial.original else { return }
         let existing: UseOfExistingNodes = try self.buyWhatIsMissing(gangs, &available, &trial)
+        var hasVainBuyer: Bool = false
         for gang in gangs where gang.pods.contains(where: trial.isPending) {
+            // A gang that could not use its machines may have taken the room that a limit had for this one.
+            if !existing.passed.contains(gang.key) {
+                hasVainBuyer = hasVainBuyer || gang.pods.allSatisfy(trial.isPending)
+            } else if hasVainBuyer {
+                _ = try self.buyAtOnce([gang], &available, &trial)
+                guard gang.pods.contains(where: trial.isPending) else { continue }
+            }
             let launches: GangLaunches = GangLaunches(
                 gang, available: available, interruptions: self.interruptions, snapshot: snapshot)
             let fullPools: [FullPool] = launches.fullPools.map { pool in
@@ -37,6 +45,8 @@ extension CapacityPlanner {
         var fitting: Set<PodKey> = []
         /// For each gang, the limits that forbid even the machines that it lacks.
         var fullPools: [PodGroupKey: [FullPool]] = [:]
+        /// The gangs for which no purchase was left.
+        var passed: Set<PodGroupKey> = []
     }
 
     /// The most gangs that are also tried one after the other. Each costs a plan of the whole cluster.
@@ -78,9 +88,7 @@ extension CapacityPlanner {
         for pod in snapshot.pods where !emptyPrices.isEmpty && pod.usesDevices && !pod.isDaemonOrStaticPod {
             if let node = pod.node { emptyPrices[node] = nil }
         }
-        var passed: [CapacityDemand.Gang] = []
-        for whole in gangs {
-            var gang: CapacityDemand.Gang = whole
+        for var gang in gangs {
             gang.pods = gang.pods.filter(trial.isPending)
             let free: FreePlaces = FreePlaces(of: gang, beside: left.offerings, emptyPrices, &capacity, snapshot)
             existing.fitting.formUnion(free.anywhere.keys)
@@ -90,7 +98,7 @@ extension CapacityPlanner {
                 gang, besides: free, available: left, interruptions: self.interruptions, snapshot: snapshot)
             existing.fullPools[gang.key] = launches.fullPools
             guard let choice = markets.choose(among: launches, in: snapshot, left, self.interruptions) else {
-                passed.append(whole)
+                existing.passed.insert(gang.key)
                 continue
             }
             var new: ArraySlice<NodeName> = trial.add(choice.launches, for: gang.key)[...]
@@ -116,12 +124,6 @@ extension CapacityPlanner {
             }
         }
         available.take(used: trial.usedNodes)
-        // A gang that could not use its machines may have taken the room that a limit had for the others.
-        guard !passed.isEmpty, gangs.count(where: { $0.pods.allSatisfy(trial.isPending) }) > passed.count else {
-            return existing
-        }
-        let later: UseOfExistingNodes = try self.buyAtOnce(passed, &available, &trial)
-        existing.fullPools.merge(later.fullPools) { $1 }
         return existing
     }
 
