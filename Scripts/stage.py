@@ -52,6 +52,8 @@ class Stage:
             if any(process.poll() is not None for process in self.processes):
                 break
             time.sleep(0.1)
+        # A stage that fails to start has no owner yet who would stop it.
+        self.stop()
         sys.exit(f"did not happen within {seconds} s: {what}")
 
     def call(self, method, path, body=None, kind="application/json"):
