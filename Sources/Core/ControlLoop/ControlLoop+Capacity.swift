@@ -9,7 +9,10 @@ extension ControlLoop {
         if self.isPaused { self.cancelScaleDowns() }
         if !self.isBlind, !self.scaleDowns.steps.isEmpty {
             self.perform(self.scaleDowns.step(self.taintWrites, self.view))
-            self.perform(self.moves.step(&self.scaleDowns, self.holds, self.view))
+            // A move goes on only with the places that the last leader has stored.
+            if now >= self.holdRecord.recallEnd {
+                self.perform(self.moves.step(&self.scaleDowns, self.holds, self.view))
+            }
         }
         if !self.interruptions.isIdle { self.perform(self.interruptions.step(self.view)) }
         self.stepEvictions(now)

@@ -21,6 +21,7 @@ struct ScriptedCluster: LoopWorld {
     var records = RecordsInMemory()
     /// Pods whose evictions the API server refuses.
     private var guarded: Set<PodKey> = []
+    private var laggingNodes: Set<NodeName> = []
     private var unreachablePods: Set<PodKey> = []
     /// The nodes that stay after their machines.
     private var lingering: Set<NodeName> = []
@@ -154,8 +155,10 @@ struct ScriptedCluster: LoopWorld {
         case "owner": self.put(owner: try line.name(), wanting: try line.count("wants"))
         case "cancel": self.put(owner: try line.name(), wanting: 0)
         case "delete": self.beginTermination(of: try self.knownPod(&line))
+        case "lag": self.laggingNodes.insert(NodeName(try line.name()))
         case "update":
             guard let node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
+            self.laggingNodes.remove(node.name)
             self.put(node)
         case "lead": self.events.append(.leadershipGained)
         case "quota": self.loop.use(quotaRoom: ["ml": [.nvidiaGPU: Int64(try line.count("room") ?? 0)]])
@@ -309,7 +312,7 @@ struct ScriptedCluster: LoopWorld {
 
     private mutating func put(_ node: NodeState) {
         self.nodes[node.name] = node
-        self.events.append(.nodeChanged(node))
+        if !self.laggingNodes.contains(node.name) { self.events.append(.nodeChanged(node)) }
     }
 
     private mutating func put(_ pod: ObservedPod) {

@@ -100,7 +100,7 @@ extension ControlLoop {
 
     /// Ends what was begun for an eviction that does not take place.
     mutating func noteFailure(of reason: EvictionReason) {
-        if let node = reason.vacatedNode { self.accept(.cancelEmptying(node)) }
+        if let node = reason.vacatedNode { self.accept(.cancelMove(node)) }
         if case .moved(let gang) = reason { self.moves.forGangs.cancel(for: gang) }
     }
 }

@@ -13,7 +13,7 @@ struct EvictionGrounds {
     func stillWants(_ eviction: Eviction) -> Bool {
         Dictionary(grouping: eviction, by: \.value).allSatisfy { self.stillWants($0, for: $1.map(\.key)) }
             // During a pause, only the rest of a gang is moved. It has no choice.
-            && (self.view.isPaused || Moves.haveRoom(for: eviction, self.holds, self.view))
+            && (self.view.isPaused || Moves.destinationsFit(for: eviction, self.holds, self.view))
     }
 
     /// Whether the pod for which a guarantee is taken back still has no node, and no higher priority waits for the same

@@ -69,7 +69,7 @@ struct Moves: Sendable {
         }
     }
 
-    /// Whether the move's purpose still holds, and its destinations are open. See also `haveRoom`.
+    /// Whether the move's purpose still holds, and its destinations are open. See also `destinationsFit`.
     func isWanted(_ reason: EvictionReason, of pods: [PodState], _ holds: Holds, _ view: ClusterView) -> Bool {
         guard holds.areDestinationsOpen(of: pods, view) else { return false }
         if Self.followGang(pods, for: reason, view) { return true }
@@ -98,7 +98,7 @@ struct Moves: Sendable {
     /// or the kubelet may have refused a similar one.
     ///
     /// The pods of all reasons count together: they leave each other's places, and may need the same new one.
-    static func haveRoom(for eviction: Eviction, _ holds: Holds, _ view: ClusterView) -> Bool {
+    static func destinationsFit(for eviction: Eviction, _ holds: Holds, _ view: ClusterView) -> Bool {
         let moves: Eviction = eviction.filter { view.cause(of: $0.value) == .move }
         let moving: [EvictionReason: [PodState]] = Dictionary(grouping: moves, by: \.value)
             .mapValues { $0.compactMap { view.pods[$0.key]?.state } }.filter { !Self.followGang($1, for: $0, view) }
@@ -134,6 +134,17 @@ struct Moves: Sendable {
             }
             return coming.allSatisfy(
                 FreeCapacity(on: node, beside: staying + coming.compactMap { view.pods[$0.key] }).covers)
+        }
+    }
+
+    /// Cancels the replacements whose replicas have lost their places before their first turn. An idle node may then
+    /// take them, before it is given back.
+    static func surveyDestinations(_ holds: Holds, _ view: ClusterView) -> [Proposal] {
+        view.scaleDowns.steps.sorted { $0.key < $1.key }.compactMap { name, step in
+            guard case .replaced(let replacement) = step, !replacement.hasBegun,
+                !Self.destinationsFit(for: Replacement.eviction(from: name, view), holds, view)
+            else { return nil }
+            return .cancelMove(name)
         }
     }
 
@@ -175,7 +186,7 @@ struct Moves: Sendable {
                 nodes.empty(node.name, emptying)
                 if case .isDone = progress { self.emptying.state.succeeded() }
             } else if case .replaced(var replacement)? = nodes[node.name] {
-                progress = replacement.advance(on: node, besides: evictions, view)
+                progress = replacement.advance(on: node, besides: evictions, holds, view)
                 nodes.replace(node.name, replacement)
             }
             switch progress {

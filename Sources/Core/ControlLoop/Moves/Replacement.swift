@@ -21,14 +21,16 @@ struct Replacement: Hashable {
     }
 
     /// - Parameter evictions: Those that the view does not show yet.
-    mutating func advance(on node: NodeState, besides evictions: [Eviction], _ view: ClusterView) -> Moves.Progress {
+    mutating func advance(
+        on node: NodeState, besides evictions: [Eviction], _ holds: Holds, _ view: ClusterView
+    ) -> Moves.Progress {
         self.tainted = node.replacementTaint == nil ? nil : self.tainted ?? view.now
         let staying: [PodState] = view.workPods(on: node.name).filter { !view.isLeaving($0) }.map(\.state)
         if let first = staying.first {
             guard !self.hasBegun else { return .hasFailed }
             self.hasBegun = evictions.contains { $0[first.key] != nil }
             let isDue: Bool = view.now >= self.firstTurn || staying.contains { $0.stopCost.kind != .serves }
-            return isDue && !self.hasBegun ? self.begin(on: node.name, view) : .waits
+            return isDue && !self.hasBegun ? self.begin(on: node.name, holds, view) : .waits
         }
         guard view.isInUse(node.name) else {
             return self.tainted.map { view.now >= $0 + view.configuration.settleMillis } == true ? .isDone : .waits
@@ -38,24 +40,27 @@ struct Replacement: Hashable {
             ? .hasFailed : .waits
     }
 
-    private mutating func begin(on name: NodeName, _ view: ClusterView) -> Moves.Progress {
-        let linked: [NodeName] = view.nodesRestarting(with: name)
-        let replaced: [NodeName] = linked.filter(view.scaleDowns.isReplaced)
-        let pods: [PodState] = view.podsRestarting(on: replaced).filter { !view.isLeaving($0) }.map(\.state)
-        // After a long outage the places of the successors are no longer kept, and a survey proposes the move again.
+    /// The pods that have yet to go with the node.
+    static func eviction(from name: NodeName, _ view: ClusterView) -> Eviction {
+        let replaced: [NodeName] = view.nodesRestarting(with: name).filter(view.scaleDowns.isReplaced)
+        return view.podsRestarting(on: replaced).filter { !view.isLeaving($0) }.reduce(into: [:]) { eviction, pod in
+            eviction[pod.state.key] = .replaced(replaced.first { $0 == pod.state.node } ?? name)
+        }
+    }
+
+    private mutating func begin(on name: NodeName, _ holds: Holds, _ view: ClusterView) -> Moves.Progress {
+        let eviction: Eviction = Self.eviction(from: name, view)
+        let pods: [PodState] = eviction.keys.compactMap { view.pods[$0]?.state }
+        // A taint may outlast the places: after a long outage, or if the watch shows it only after the move has failed.
+        // A survey then proposes the move again.
         let isReady: Bool =
             view.now < self.end + Self.millis / 2
-            && view.launches.all.map(\.claim).contains { claim in
-                claim.replaces.map(linked.contains) == true
-                    && view.readyNodes(of: claim)?.count ?? -1 >= min(claim.count, replaced.count)
-            }
+            && pods.allSatisfy { holds.destination(of: $0, in: view.gangs.gang(of: $0)) != nil }
+            && holds.areDestinationsOpen(of: pods, view)
         // A gang that has begun to leave needs no new nodes for that.
         guard isReady || !self.hasNewNodes || Set(pods.compactMap(view.gangs.gang)).contains(where: view.isBelowMinimum)
         else { return .hasFailed }
         self.hasBegun = true
-        let eviction: Eviction = pods.reduce(into: [:]) { eviction, pod in
-            eviction[pod.key] = .replaced(replaced.first { $0 == pod.node } ?? name)
-        }
         return .evicts(eviction)
     }
 }

@@ -32,9 +32,9 @@ struct IdleNodes {
                     return nil
                 }
                 return switch step {
-                case .emptying: .cancelEmptying(name)
+                case .emptying: .cancelMove(name)
                 case .draining: .keep(name)
-                case .replaced: node.refusesDisruption ? .cancelEmptying(name) : nil
+                case .replaced: node.refusesDisruption ? .cancelMove(name) : nil
                 case .cancelled: nil
                 }
             }

@@ -76,7 +76,7 @@ extension ClusterView {
                 if let node = self.cluster.nodeByMachine[machine.id] { self.addWithPods(node, to: &grounds) }
             }
         // Each of these proposals is either harmless when stale, or checked again when it is applied.
-        case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying, .postponeNotices,
+        case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelMove, .postponeNotices,
             .cleanUp:
             break
         }
@@ -171,7 +171,7 @@ extension Proposal {
         case .buy(let purchase, _): purchase.pods
         case .confirmLaunch(_, let pods), .evict(_, _, let pods): pods
         case .buyReplacement, .dropLaunch, .endHolds, .retryUnusableOfferings, .noteIdle, .drain, .keep, .beginEmptying,
-            .cancelEmptying, .move, .postponeNotices, .answer, .moveGang, .cleanUp:
+            .cancelMove, .move, .postponeNotices, .answer, .moveGang, .cleanUp:
             []
         }
     }

@@ -112,7 +112,7 @@ extension ControlLoop {
         case .drain(let node, _): self.scaleDowns.drain(node)
         case .keep(let node): self.keep(node)
         case .beginEmptying(let node): self.scaleDowns.empty(node, Emptying())
-        case .cancelEmptying(let node): self.perform(self.moves.cancel(on: node, &self.scaleDowns, self.view))
+        case .cancelMove(let node): self.perform(self.moves.cancel(on: node, &self.scaleDowns, self.view))
         case .move(let move):
             self.outbox.record(move)
             self.perform(self.moves.begin(move, &self.holds, &self.scaleDowns, self.view))

@@ -173,6 +173,7 @@ private struct Draft {
 
         // 5. Move pods off expiring and drained nodes, anchors off spot, and other pods off under-used nodes and to
         // cheaper ones.
+        self.add(Moves.surveyDestinations(self.loop.holds, self.view))
         self.add(ExpiryTurns.survey(outlook, self.view))
         let drained: [Move] = try drains.moves(outlook, plan, snapshot, self.view)
         self.add(drained.map(Proposal.move))

@@ -33,7 +33,7 @@ enum Proposal: Sendable {
     /// Closes a node, so that its pods can be moved.
     case beginEmptying(NodeName)
     /// Opens a node again whose pods were to be moved.
-    case cancelEmptying(NodeName)
+    case cancelMove(NodeName)
     case move(Move)
 
     // MARK: Interruptions
@@ -64,7 +64,7 @@ extension Proposal {
         case .drain, .beginEmptying: true
         case .move(let move): !move.nodes.isEmpty
         case .buy, .buyReplacement, .confirmLaunch, .dropLaunch, .endHolds, .retryUnusableOfferings, .noteIdle, .keep,
-            .cancelEmptying, .postponeNotices, .answer, .moveGang, .evict, .cleanUp:
+            .cancelMove, .postponeNotices, .answer, .moveGang, .evict, .cleanUp:
             false
         }
     }

@@ -121,6 +121,20 @@ extension ClusterView {
         return areUsable && nodes.count >= claim.minCount ? nodes : nil
     }
 
+    /// An idle node of the offering that its pool needs neither for its minimum nor as a warm node.
+    func surplusNode(of offering: NodeOffering.ID) -> NodeName? {
+        let idle: [NodeState] = self.scaleDowns.idleSince.keys.sorted().compactMap { self.nodes[$0] }.filter {
+            self.claim(of: $0)?.pool == offering.pool && self.scaleDowns[$0.name] == nil
+                && self.interrupted.notices[$0.name] == nil && !$0.isClosed
+        }
+        guard !idle.isEmpty, let pool = self.poolsWithoutLeaving.first(where: { $0.name == offering.pool }),
+            idle.count > pool.warmNodes, pool.nodeCount > pool.minNodes
+        else { return nil }
+        return idle.first {
+            self.claim(of: $0)?.offeringID == offering && !$0.isDrifted && $0.departure.seconds == nil
+        }?
+        .name
+    }
 }
 
 extension ReplacementPlanner.Workload {

@@ -35,7 +35,7 @@ struct Consolidation: Sendable {
         // Nothing keeps the places of the chosen nodes' pods until their moves begin.
         guard !chosen.isEmpty else { return isCalm ? try self.choose(plan, snapshot, besides: reserved, view) : [] }
         let due: [NodeName] = self.inOrder(chosen.filter(\.value.isDue).map(\.key), view)
-        guard isCalm, !due.isEmpty else { return due.map(Proposal.cancelEmptying) }
+        guard isCalm, !due.isEmpty else { return due.map(Proposal.cancelMove) }
         // The first move lets its workloads rest, which would cancel the later ones. So wait for their taints.
         if due.count < chosen.count, let first = chosen.compactMap(\.value.taintedMillis).min(),
             case let end = first + 3 * view.configuration.settleMillis, view.now < end
@@ -47,7 +47,7 @@ struct Consolidation: Sendable {
         var proposals: [Proposal] = []
         for name in due {
             let move: Move? = reserved.contains(name) ? nil : try trials.addMove(off: name)
-            proposals.append(move.map(Proposal.move) ?? .cancelEmptying(name))
+            proposals.append(move.map(Proposal.move) ?? .cancelMove(name))
         }
         // The next nodes need not wait until these are empty.
         self.state.lookAgain(atMillis: view.now + view.configuration.settleMillis)

@@ -7,6 +7,8 @@ import SchedulingModel
 /// 1. Berth buys the new nodes in one launch, whose claim names one of the old nodes. `Holds` keeps them for the work.
 /// 2. When all have joined and the pods still fit, the move is proposed.
 ///
+/// An idle node of the same offering serves in place of a single new one.
+///
 /// This type changes only in surveys.
 struct Replacements: Sendable {
     /// When a replacement may next pay without any event.
@@ -68,6 +70,7 @@ struct Replacements: Sendable {
         var trial: Trial = trials.settled()
         trial.openForMove(Set(new + workload.staying.keys))
         guard let places = try trials.planner.places(of: workload, onto: new.compactMap(trials.node), in: trial) else {
+            if let move = try trials.move(workload, toIdleNodeOf: claim.offeringID) { return .move(move) }
             // The nodes are not as expected, and the next ones would not be either. Only capacity for anchors may return soon.
             self.pauseEnds[workload.bought[0].node.name] =
                 view.now + (workload.anchorNodes.isEmpty ? view.configuration.restMillis : Self.pauseMillis)
@@ -161,6 +164,10 @@ struct Replacements: Sendable {
                 self.pause(first, of: workload, until: view.now + Self.pauseMillis, view)
                 continue
             }
+            if let move = try trials.move(workload, toIdleNodeOf: offer.offering.id) {
+                self.look(at: view.now + view.configuration.settleMillis)
+                return proposals + [.move(move)]
+            }
             proposals.append(
                 .buyReplacement(of: first, offer.offering.id, count: (offer.minCount ?? offer.count)...offer.count))
             pools.add(offer.count, of: offer.offering, toPoolAt: pool)
@@ -231,6 +238,7 @@ struct Replacements: Sendable {
         let snapshot: ClusterSnapshot
         let view: ClusterView
         var kept: Trial?
+        var hasUsedIdleNode: Bool = false
         lazy var anchors: Set<PodKey> = self.view.anchors
         /// Whether a waiting pod could run on a new machine, judged only by selectors and taints.
         lazy var hasRivalForMachine: Bool = {
@@ -277,6 +285,20 @@ struct Replacements: Sendable {
             let plain = trial.nodes.filter { $0.devicePools.isEmpty && $0.claimableDevices == nil }
             guard !plain.contains(where: { workload.nodes.contains($0.name) }) else { return false }
             return try self.planner.places(of: workload, onto: plain, in: trial) != nil
+        }
+
+        /// The move off a single node to an idle one. A survey proposes at most one, so that no two share that node.
+        mutating func move(
+            _ workload: ReplacementPlanner.Workload, toIdleNodeOf offering: NodeOffering.ID
+        ) throws(RefusedPlan) -> Move? {
+            guard !self.hasUsedIdleNode, workload.bought.count == 1,
+                let node = self.view.surplusNode(of: offering).flatMap(self.node)
+            else { return nil }
+            var trial: Trial = self.settled()
+            trial.openForMove(Set(workload.staying.keys))
+            guard let places = try self.planner.places(of: workload, onto: [node], in: trial) else { return nil }
+            self.hasUsedIdleNode = true
+            return Move(purpose: workload.purpose, places: places, nodes: workload.nodes)
         }
 
         var planner: ReplacementPlanner {
