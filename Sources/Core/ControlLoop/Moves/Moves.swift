@@ -8,7 +8,8 @@ import SchedulingModel
 /// 3. `Evictions` asks `isWanted` after the notice, and before each replica's turn.
 /// 4. `step` gives up the old nodes, or opens them again if the move has failed.
 ///
-/// Claims, taints and the stored holds record each step, so a restarted process goes on.
+/// Claims, taints and the stored holds record each step, so a restarted process goes on. Without the stored holds, the
+/// move starts again.
 struct Moves: Sendable {
     var history: WorkHistory = WorkHistory()
     // The methods that remember their searches. `AnchorMoves` does not.
@@ -137,8 +138,8 @@ struct Moves: Sendable {
         }
     }
 
-    /// Cancels the replacements whose replicas have lost their places before their first turn. An idle node may then
-    /// take them, before it is given back.
+    /// Cancels the replacements whose replicas have lost their places before their first turn. The replicas can
+    /// then move to an idle node before Berth gives that node back.
     static func surveyDestinations(_ holds: Holds, _ view: ClusterView) -> [Proposal] {
         view.scaleDowns.steps.sorted { $0.key < $1.key }.compactMap { name, step in
             guard case .replaced(let replacement) = step, !replacement.hasBegun,

@@ -184,7 +184,7 @@ private struct Draft {
         self.add(try self.loop.moves.emptying.survey(plan, snapshot, besides: reserved, isBuying: isBuying, self.view))
         self.add(
             try self.loop.moves.replacements.survey(
-                plan, snapshot, besides: reserved, isNews: isNews, self.view))
+                plan, snapshot, besides: reserved, fallbacks: fallbacks, isNews: isNews, self.view))
 
         var decision = outlook.decision(purchases, self.view)
         decision.podsWithoutDestination = drains.pods.subtracting(drained.flatMap(\.pods))

@@ -122,10 +122,10 @@ extension ClusterView {
     }
 
     /// An idle node of the offering that its pool needs neither for its minimum nor as a warm node.
-    func surplusNode(of offering: NodeOffering.ID) -> NodeName? {
+    func surplusNode(of offering: NodeOffering.ID, besides needed: Set<NodeName>) -> NodeName? {
         let idle: [NodeState] = self.scaleDowns.idleSince.keys.sorted().compactMap { self.nodes[$0] }.filter {
             self.claim(of: $0)?.pool == offering.pool && self.scaleDowns[$0.name] == nil
-                && self.interrupted.notices[$0.name] == nil && !$0.isClosed
+                && self.interrupted.notices[$0.name] == nil && !$0.isClosed && !needed.contains($0.name)
         }
         guard !idle.isEmpty, let pool = self.poolsWithoutLeaving.first(where: { $0.name == offering.pool }),
             idle.count > pool.warmNodes, pool.nodeCount > pool.minNodes

@@ -36,17 +36,18 @@ struct Replacements: Sendable {
 
     /// - Parameters:
     ///   - reserved: Nodes that other pods will need. They are not replaced.
+    ///   - fallbacks: Idle nodes that waiting pods may yet need. No work moves there.
     ///   - isNews: Whether the cluster may have changed since the last survey.
     mutating func survey(
-        _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, isNews: Bool,
-        _ view: ClusterView
+        _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, fallbacks: Set<NodeName>,
+        isNews: Bool, _ view: ClusterView
     ) throws(RefusedPlan) -> [Proposal] {
         self.pauseEnds = self.pauseEnds.filter { $0.value > view.now }
         // The end of one pause is no change. Otherwise two paused workloads would wake each other for ever.
         self.worthRetrying = Set(self.pauseEnds.keys.filter { isNews || self.worthRetrying.contains($0) })
         self.nextSurvey = nil
         guard view.launches.areListed(view.templates.pools) else { return [] }
-        var trials = Trials(plan: plan, snapshot: snapshot, view: view)
+        var trials = Trials(plan: plan, snapshot: snapshot, fallbacks: fallbacks, view: view)
         let awaiting = view.launches.all.filter(view.awaitsMove)
         let moves = try awaiting.filter { !$0.isUnderWay }.map { launch throws(RefusedPlan) in
             try self.move(to: launch.claim, &trials)
@@ -59,7 +60,8 @@ struct Replacements: Sendable {
         return try moves.compactMap(\.self) + self.purchases(atMost: room, besides: reserved.union(busy), busy, &trials)
     }
 
-    /// The move to the nodes of a launch, if all are there and the pods may still move.
+    /// The move to the nodes of a launch, if all are there and the pods may still move. If the pods no longer fit
+    /// there, the move to an idle node.
     private mutating func move(to claim: LaunchClaim, _ trials: inout Trials) throws(RefusedPlan) -> Proposal? {
         let view = trials.view
         guard let new = view.readyNodes(of: claim),
@@ -236,6 +238,7 @@ struct Replacements: Sendable {
     private struct Trials {
         let plan: Plan
         let snapshot: ClusterSnapshot
+        let fallbacks: Set<NodeName>
         let view: ClusterView
         var kept: Trial?
         var hasUsedIdleNode: Bool = false
@@ -292,7 +295,7 @@ struct Replacements: Sendable {
             _ workload: ReplacementPlanner.Workload, toIdleNodeOf offering: NodeOffering.ID
         ) throws(RefusedPlan) -> Move? {
             guard !self.hasUsedIdleNode, workload.bought.count == 1,
-                let node = self.view.surplusNode(of: offering).flatMap(self.node)
+                let node = self.view.surplusNode(of: offering, besides: self.fallbacks).flatMap(self.node)
             else { return nil }
             var trial: Trial = self.settled()
             trial.openForMove(Set(workload.staying.keys))
