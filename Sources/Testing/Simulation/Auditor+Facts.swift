@@ -6,7 +6,8 @@ extension Auditor {
     mutating func checkFacts(_ replica: SimulatedReplica, _ store: SimulatedStore, atMillis now: Int64) {
         guard now > self.forgiveUntilMillis, let snapshot = replica.loop.placements?.snapshot else { return }
         // A former leader relies on its watch, and acts on no plan.
-        guard replica.loop.isLeader || replica.failingWatch == nil else { return }
+        let seesLate: Bool = replica.failingWatch != nil || replica.slowPodWatch?.mayLag(atMillis: now) == true
+        guard replica.loop.isLeader || !seesLate else { return }
         for call in replica.calls.values.sorted(by: { $0.id < $1.id }) {
             guard let pod = replica.pod(call.target.key), pod.uid == call.target.uid, !pod.state.isTerminating,
                 store.pod(pod.state.key, uid: pod.uid) != nil
