@@ -121,7 +121,8 @@ extension ClusterView {
         return areUsable && nodes.count >= claim.minCount ? nodes : nil
     }
 
-    /// An idle node of the offering that its pool needs neither for its minimum nor as a warm node.
+    /// An idle node of the offering that is not `needed`, and that its pool keeps neither for its minimum nor as a warm
+    /// node.
     func surplusNode(of offering: NodeOffering.ID, besides needed: Set<NodeName>) -> NodeName? {
         let idle: [NodeState] = self.scaleDowns.idleSince.keys.sorted().compactMap { self.nodes[$0] }.filter {
             self.claim(of: $0)?.pool == offering.pool && self.scaleDowns[$0.name] == nil

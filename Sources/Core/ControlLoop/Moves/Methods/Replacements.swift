@@ -60,8 +60,8 @@ struct Replacements: Sendable {
         return try moves.compactMap(\.self) + self.purchases(atMost: room, besides: reserved.union(busy), busy, &trials)
     }
 
-    /// The move to the nodes of a launch, if all are there and the pods may still move. If the pods no longer fit
-    /// there, the move to an idle node.
+    /// The move to the nodes of a launch, if all are there and the pods may still move. Returns a move to an
+    /// idle node if the pods no longer fit there.
     private mutating func move(to claim: LaunchClaim, _ trials: inout Trials) throws(RefusedPlan) -> Proposal? {
         let view = trials.view
         guard let new = view.readyNodes(of: claim),
