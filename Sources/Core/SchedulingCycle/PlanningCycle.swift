@@ -105,7 +105,7 @@ struct PlanningCycle {
         var units: ArraySlice<DemandUnit> = units
         let withheld: [DemandUnit] = self.takeWithheld(from: &units)
         units = self.replacingStandIns(by: self.takingBoughtNodes(self.followingMoves(units)))
-        units = self.servingGuarantees(units, aheadOf: borrowers.units)
+        units = self.servingGuarantees(units, aheadOf: borrowers)
         for unit in withheld { self.keepRealReservation(of: unit) { $0 != .priority } }
         defer { for unit in withheld { self.keepRealReservation(of: unit) { $0 == .priority } } }
         let tiers = borrowers.admit(units, priority: priority) { !$0.ticket.outranksGuarantees && !self.isForeign($0) }

@@ -5,6 +5,8 @@ import SchedulingModel
 struct DeferredBorrowers {
     /// For each owner, the lowest priority of its waiting work that is within its guarantee.
     private var lowestPriorities: [String: Int] = [:]
+    /// The owners of such work that may take its guarantee back now, or has begun to.
+    var dueOwners: Set<String> = []
     /// Highest priority first.
     private var tiers: [[DemandUnit]] = []
 
@@ -53,11 +55,15 @@ extension PlanningCycle {
         for unit in tiers.dropFirst().joined() where unit.ticket.thousandths > 0 && !self.isForeign(unit) {
             if shares.contains(where: { self.isGuaranteed(unit, $0) }) {
                 deferred.noteGuaranteed(unit.ticket, priority: unit.priority)
+                if unit.isNominated || self.isTakeBackDue(for: unit.ticket) {
+                    deferred.dueOwners.insert(unit.ticket.owner)
+                }
             }
         }
         for (priority, ticket) in lower
         where shares.contains(where: { self.isGuaranteed(ticket.thousandths, for: ticket, $0) }) {
             deferred.noteGuaranteed(ticket, priority: priority)
+            if self.isTakeBackDue(for: ticket) { deferred.dueOwners.insert(ticket.owner) }
         }
         return deferred
     }

@@ -36,10 +36,10 @@ struct GuaranteeRecord {
 extension PlanningCycle {
     /// Places the units of one priority that stay within their guarantees, or finds them victims.
     ///
-    /// - Parameter borrowers: Jobs of higher priorities that have not had their turn. See `DeferredBorrowers`.
+    /// - Parameter deferred: Has the jobs of higher priorities that have not had their turn.
     /// - Returns: The units that go on to the queue's order.
     mutating func servingGuarantees(
-        _ units: ArraySlice<DemandUnit>, aheadOf borrowers: [DemandUnit]
+        _ units: ArraySlice<DemandUnit>, aheadOf deferred: DeferredBorrowers
     ) -> ArraySlice<DemandUnit> {
         guard !self.rules.policy.guarantees.isEmpty else { return units }
         // A gang of which only a head or launcher runs holds no GPUs, so it counts as new.
@@ -48,10 +48,19 @@ extension PlanningCycle {
         let own = units.filter { $0.ticket.thousandths > 0 && !self.isForeign($0) }
         // A gang that has lost members goes first in its priority.
         var resuming: [DemandUnit] = own.filter(self.isResuming)
-        if !borrowers.isEmpty, !resuming.isEmpty {
-            // One that borrows waits behind the higher priorities that borrow.
+        let borrowers: [DemandUnit] = deferred.units
+        if !resuming.isEmpty {
+            // One that borrows waits behind the higher priorities that borrow, and behind other teams' take-backs.
             let shares: [OwnerShares] = self.sharesOfEachModel()
-            resuming.removeAll { self.scopes(guaranteeing: $0, shares).isEmpty }
+            var due: Set<String> = deferred.dueOwners
+            for unit in own
+            where !due.contains(unit.ticket.owner) && (unit.isNominated || self.isTakeBackDue(for: unit.ticket)) {
+                if !self.scopes(guaranteeing: unit, shares).isEmpty { due.insert(unit.ticket.owner) }
+            }
+            resuming.removeAll { unit in
+                (!borrowers.isEmpty || due.contains { $0 != unit.ticket.owner })
+                    && self.scopes(guaranteeing: unit, shares).isEmpty
+            }
         }
         let incomplete: [DemandUnit] = resuming.filter {
             !self.takeBack(forMissingMembers: $0) && !self.placeOverdue([$0]).refused.isEmpty
@@ -77,7 +86,7 @@ extension PlanningCycle {
                     return false
                 }
                 guard hasStarted || self.makeRoom(forGuaranteed: unit, on: choices) else {
-                    if self.isTakeBackDue(for: unit) {
+                    if self.isTakeBackDue(for: unit.ticket) {
                         self.guarantees.owedOwners.merge([unit.ticket.owner: unit.priority], uniquingKeysWith: max)
                     }
                     return false

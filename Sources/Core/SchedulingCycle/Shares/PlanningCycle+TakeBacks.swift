@@ -28,7 +28,7 @@ extension PlanningCycle {
     /// Takes back the guarantee of a gang that is still incomplete after the usual wait. Until then it may preempt.
     mutating func takeBack(forMissingMembers unit: DemandUnit) -> Bool {
         guard self.rules.reclaimSeconds(of: unit.ticket) != nil, self.isResuming(unit), !self.isForeign(unit),
-            self.isTakeBackDue(for: unit) || !self.mayPreemptNow(unit),
+            self.isTakeBackDue(for: unit.ticket) || !self.mayPreemptNow(unit),
             case let scopes = self.scopes(guaranteeing: unit, self.sharesOfEachModel()), !scopes.isEmpty,
             self.explainIfNothingFits(unit)
         else { return false }
@@ -41,8 +41,8 @@ extension PlanningCycle {
             && self.membersBelowMinimum(of: unit).contains(where: \.usesDevices)
     }
 
-    func isTakeBackDue(for unit: DemandUnit) -> Bool {
-        self.rules.reclaimSeconds(of: unit.ticket) ?? .max <= self.rules.now
+    func isTakeBackDue(for ticket: QueueTicket) -> Bool {
+        self.rules.reclaimSeconds(of: ticket) ?? .max <= self.rules.now
     }
 
     /// What the gangs of other teams keep for lost members, beyond their guarantees.
