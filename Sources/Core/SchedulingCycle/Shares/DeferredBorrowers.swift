@@ -5,8 +5,8 @@ import SchedulingModel
 struct DeferredBorrowers {
     /// For each owner, the lowest priority of its waiting work that is within its guarantee.
     private var lowestPriorities: [String: Int] = [:]
-    /// The owners of such work that may take its guarantee back now, or has begun to.
-    var dueOwners: Set<String> = []
+    /// The round's work that is within its guarantee, except that of the highest priority.
+    var guaranteed: [DemandUnit] = []
     /// Highest priority first.
     private var tiers: [[DemandUnit]] = []
 
@@ -55,15 +55,12 @@ extension PlanningCycle {
         for unit in tiers.dropFirst().joined() where unit.ticket.thousandths > 0 && !self.isForeign(unit) {
             if shares.contains(where: { self.isGuaranteed(unit, $0) }) {
                 deferred.noteGuaranteed(unit.ticket, priority: unit.priority)
-                if unit.isNominated || self.isTakeBackDue(for: unit.ticket) {
-                    deferred.dueOwners.insert(unit.ticket.owner)
-                }
+                deferred.guaranteed.append(unit)
             }
         }
         for (priority, ticket) in lower
         where shares.contains(where: { self.isGuaranteed(ticket.thousandths, for: ticket, $0) }) {
             deferred.noteGuaranteed(ticket, priority: priority)
-            if self.isTakeBackDue(for: ticket) { deferred.dueOwners.insert(ticket.owner) }
         }
         return deferred
     }

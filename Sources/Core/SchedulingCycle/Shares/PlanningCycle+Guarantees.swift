@@ -36,7 +36,8 @@ struct GuaranteeRecord {
 extension PlanningCycle {
     /// Places the units of one priority that stay within their guarantees, or finds them victims.
     ///
-    /// - Parameter deferred: Has the jobs of higher priorities that have not had their turn.
+    /// - Parameter deferred: The borrowing jobs of higher priorities that have not had their turn, and the guaranteed
+    ///   work of lower ones.
     /// - Returns: The units that go on to the queue's order.
     mutating func servingGuarantees(
         _ units: ArraySlice<DemandUnit>, aheadOf deferred: DeferredBorrowers
@@ -46,22 +47,8 @@ extension PlanningCycle {
         let holders: Set<DemandUnit.Subject> = Set(
             units.filter { self.membersBelowMinimum(of: $0).contains(where: \.usesDevices) }.map(\.subject))
         let own = units.filter { $0.ticket.thousandths > 0 && !self.isForeign($0) }
-        // A gang that has lost members goes first in its priority.
-        var resuming: [DemandUnit] = own.filter(self.isResuming)
+        let resuming: [DemandUnit] = self.resumingFirst(among: own, deferred)
         let borrowers: [DemandUnit] = deferred.units
-        if !resuming.isEmpty {
-            // One that borrows waits behind the higher priorities that borrow, and behind other teams' take-backs.
-            let shares: [OwnerShares] = self.sharesOfEachModel()
-            var due: Set<String> = deferred.dueOwners
-            for unit in own
-            where !due.contains(unit.ticket.owner) && (unit.isNominated || self.isTakeBackDue(for: unit.ticket)) {
-                if !self.scopes(guaranteeing: unit, shares).isEmpty { due.insert(unit.ticket.owner) }
-            }
-            resuming.removeAll { unit in
-                (!borrowers.isEmpty || due.contains { $0 != unit.ticket.owner })
-                    && self.scopes(guaranteeing: unit, shares).isEmpty
-            }
-        }
         let incomplete: [DemandUnit] = resuming.filter {
             !self.takeBack(forMissingMembers: $0) && !self.placeOverdue([$0]).refused.isEmpty
         }
@@ -86,7 +73,7 @@ extension PlanningCycle {
                     return false
                 }
                 guard hasStarted || self.makeRoom(forGuaranteed: unit, on: choices) else {
-                    if self.isTakeBackDue(for: unit.ticket) {
+                    if self.isTakeBackDue(for: unit) {
                         self.guarantees.owedOwners.merge([unit.ticket.owner: unit.priority], uniquingKeysWith: max)
                     }
                     return false
@@ -103,6 +90,23 @@ extension PlanningCycle {
         }
         self.refuseLoans(to: own.filter { !holders.contains($0.subject) && !served.contains($0.subject) })
         return units.filter { !served.contains($0.subject) && self.guarantees.refused[$0.subject] == nil }[...]
+    }
+
+    /// The gangs that have lost members, and go first in their priority. One that borrows waits behind the higher
+    /// priorities that borrow, and behind other teams that take back nodes which suit it.
+    private mutating func resumingFirst(among units: [DemandUnit], _ deferred: DeferredBorrowers) -> [DemandUnit] {
+        let resuming: [DemandUnit] = units.filter(self.isResuming)
+        guard let priority = resuming.first?.priority else { return [] }
+        let shares: [OwnerShares] = self.sharesOfEachModel()
+        let guaranteed: [DemandUnit] = resuming.filter { !self.scopes(guaranteeing: $0, shares).isEmpty }
+        guard guaranteed.count < resuming.count, deferred.units.isEmpty else { return guaranteed }
+        let contested: [String: NodeBitset] = self.contestedNodes(
+            by: units + deferred.guaranteed.filter { $0.priority < priority }, shares)
+        return resuming.filter { gang in
+            let suitable: [Int] = self.holds.suitableNodes(of: gang, in: &self.state).members
+            return !contested.contains { $0 != gang.ticket.owner && suitable.contains(where: $1.contains) }
+                || guaranteed.contains { $0.subject == gang.subject }
+        }
     }
 
     /// The models for which the whole unit stays within its guarantee. The one on which it has a nomination is first.

@@ -28,7 +28,7 @@ extension PlanningCycle {
     /// Takes back the guarantee of a gang that is still incomplete after the usual wait. Until then it may preempt.
     mutating func takeBack(forMissingMembers unit: DemandUnit) -> Bool {
         guard self.rules.reclaimSeconds(of: unit.ticket) != nil, self.isResuming(unit), !self.isForeign(unit),
-            self.isTakeBackDue(for: unit.ticket) || !self.mayPreemptNow(unit),
+            self.isTakeBackDue(for: unit) || !self.mayPreemptNow(unit),
             case let scopes = self.scopes(guaranteeing: unit, self.sharesOfEachModel()), !scopes.isEmpty,
             self.explainIfNothingFits(unit)
         else { return false }
@@ -41,8 +41,49 @@ extension PlanningCycle {
             && self.membersBelowMinimum(of: unit).contains(where: \.usesDevices)
     }
 
-    func isTakeBackDue(for ticket: QueueTicket) -> Bool {
-        self.rules.reclaimSeconds(of: ticket) ?? .max <= self.rules.now
+    func isTakeBackDue(for unit: DemandUnit) -> Bool {
+        self.rules.reclaimSeconds(of: unit.ticket) ?? .max <= self.rules.now
+    }
+
+    /// For each team, the nodes that suit its work which can take a guarantee back now, or has begun to.
+    mutating func contestedNodes(by units: [DemandUnit], _ shares: [OwnerShares]) -> [String: NodeBitset] {
+        var contested: [String: NodeBitset] = [:]
+        var tried: Set<GuaranteeRecord.Search> = []
+        for unit in units where unit.isNominated || self.isTakeBackDue(for: unit) {
+            for nodes in self.scopes(guaranteeing: unit, shares).map(\.nodes) {
+                var suitable: NodeBitset = self.holds.suitableNodes(of: unit, in: &self.state)
+                if let nodes { suitable.formIntersection(nodes) }
+                let known: NodeBitset = contested[unit.ticket.owner] ?? NodeBitset(capacity: self.state.nodeCount)
+                guard !suitable.isSubset(of: known),
+                    self.searchKey(for: unit, on: nodes).map({ tried.insert($0).inserted }) != false,
+                    self.canTakeBack(for: unit, on: nodes)
+                else { continue }
+                suitable.formUnion(known)
+                contested[unit.ticket.owner] = suitable
+            }
+        }
+        return contested
+    }
+
+    private mutating func canTakeBack(for unit: DemandUnit, on nodes: NodeBitset?) -> Bool {
+        if self.fitsLater(unit, on: nodes) { return true }
+        guard self.isTakeBackDue(for: unit), self.preemption.steps.allowance(for: unit.subject) > 0 else {
+            return false
+        }
+        var rule: EvictionRule = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
+        rule.excess = self.excess(for: .takeBack)
+        return self.victims(self.search(for: unit.subject, on: nodes, under: rule)) != nil
+    }
+
+    /// Whether the unit fits once the leaving pods are gone.
+    private mutating func fitsLater(_ unit: DemandUnit, on nodes: NodeBitset?) -> Bool {
+        self.reservations.looking(at: &self.state) { PreemptionSearch.fits(unit.subject, on: &$0, among: nodes) }
+    }
+
+    private mutating func searchKey(for unit: DemandUnit, on nodes: NodeBitset?) -> GuaranteeRecord.Search? {
+        unit.key(in: &self.state).map {
+            GuaranteeRecord.Search(workload: $0, owner: unit.ticket.owner, priority: unit.priority, nodes: nodes)
+        }
     }
 
     /// What the gangs of other teams keep for lost members, beyond their guarantees.
@@ -77,16 +118,12 @@ extension PlanningCycle {
             time <= self.rules.now || self.configuration.detail > .decisions || self.mayPreemptNow(unit),
             self.preemption.steps.allowance(for: unit.subject) > 0, !self.isAlreadySatisfied(unit, on: nodes)
         else { return false }
-        let key: GuaranteeRecord.Search? = unit.key(in: &self.state).map {
-            GuaranteeRecord.Search(workload: $0, owner: unit.ticket.owner, priority: unit.priority, nodes: nodes)
-        }
+        let key: GuaranteeRecord.Search? = self.searchKey(for: unit, on: nodes)
         guard key.map(self.guarantees.hopeless.contains) != true else { return false }
         let plain = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
         var rule = plain
         rule.excess = excess
-        let fits = self.reservations.looking(at: &self.state) {
-            PreemptionSearch.fits(unit.subject, on: &$0, among: nodes)
-        }
+        let fits: Bool = self.fitsLater(unit, on: nodes)
         guard let victims = fits ? [] : self.victims(self.search(for: unit.subject, on: nodes, under: rule)) else {
             if let key { self.guarantees.hopeless.insert(key) }
             return false
