@@ -34,9 +34,8 @@ struct PreemptionRecord {
     var candidates: VictimUnits?
     /// `QueueMemory.victimBounds` at the time of this plan. Nil until the first search for a single pod.
     var bounds: [VictimBounds.Rank]?
-    /// The numbers of placed pods and of reservations that `candidates` already takes into account.
+    /// The number of placed pods that `candidates` already takes into account.
     var seenPlacedCount = 0
-    var seenHoldCount: Int = 0
     private let snapshot: ClusterSnapshot
 
     init(_ snapshot: ClusterSnapshot, _ configuration: PlannerConfiguration) {
@@ -250,11 +249,8 @@ extension PlanningCycle {
             candidates.remove(groups: groups, pods: [])
         }
         // A gang with reserved members is no victim, even if a search has seen it before they were reserved.
-        if self.preemption.seenHoldCount != self.holds.all.count {
-            self.preemption.seenHoldCount = self.holds.all.count
-            let booked: [Int] = self.holds.all.compactMap { $0.standIn == nil ? $0.pods.first : nil }
-            candidates.remove(
-                groups: Set(booked.map { self.state.groups.topGroupByPod[$0] }.filter { $0 >= 0 }), pods: [])
+        for hold in self.holds.all where hold.standIn == nil {
+            if case .group(let top) = hold.unit.subject { candidates.remove(group: top) }
         }
         self.preemption.candidates = candidates
         return candidates

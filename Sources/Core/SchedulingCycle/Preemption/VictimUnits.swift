@@ -105,6 +105,8 @@ final class VictimUnits {
         return body(&state)
     }
 
+    func remove(group: Int) { self.goneGroups.insert(group) }
+
     /// Excludes the units of these groups and pods from now on.
     func remove(groups: Set<Int>, pods: Set<Int>) {
         self.goneGroups.formUnion(groups)

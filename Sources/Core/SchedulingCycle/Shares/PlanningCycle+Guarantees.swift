@@ -93,7 +93,7 @@ extension PlanningCycle {
     }
 
     /// The gangs that have lost members, and go first in their priority. One that borrows waits behind the higher
-    /// priorities that borrow, and behind other teams that take back nodes which suit it.
+    /// priorities that borrow, and behind guaranteed work while another team takes back nodes that it holds or could use.
     private mutating func resumingFirst(among units: [DemandUnit], _ deferred: DeferredBorrowers) -> [DemandUnit] {
         let resuming: [DemandUnit] = units.filter(self.isResuming)
         guard let priority = resuming.first?.priority else { return [] }
@@ -103,8 +103,9 @@ extension PlanningCycle {
         let contested: [String: NodeBitset] = self.contestedNodes(
             by: units + deferred.guaranteed.filter { $0.priority < priority }, shares)
         return resuming.filter { gang in
-            let suitable: [Int] = self.holds.suitableNodes(of: gang, in: &self.state).members
-            return !contested.contains { $0 != gang.ticket.owner && suitable.contains(where: $1.contains) }
+            let held: [Int] = self.membersBelowMinimum(of: gang).compactMap(\.node).compactMap(self.snapshot.nodeIndex)
+            let nodes: [Int] = held + self.holds.suitableNodes(of: gang, in: &self.state).members
+            return !contested.contains { $0 != gang.ticket.owner && nodes.contains(where: $1.contains) }
                 || guaranteed.contains { $0.subject == gang.subject }
         }
     }

@@ -45,8 +45,11 @@ extension PlanningCycle {
         self.rules.reclaimSeconds(of: unit.ticket) ?? .max <= self.rules.now
     }
 
-    /// For each team, the nodes that suit its work which can take a guarantee back now, or has begun to.
+    /// For each team, the nodes on which its work can take a guarantee back now, or has begun to.
     mutating func contestedNodes(by units: [DemandUnit], _ shares: [OwnerShares]) -> [String: NodeBitset] {
+        // The real searches follow, and need their steps.
+        let (steps, limitReached): (PreemptionSteps, Bool) = (self.preemption.steps, self.preemptionLimitReached)
+        defer { (self.preemption.steps, self.preemptionLimitReached) = (steps, limitReached) }
         var contested: [String: NodeBitset] = [:]
         var tried: Set<GuaranteeRecord.Search> = []
         for unit in units where unit.isNominated || self.isTakeBackDue(for: unit) {
@@ -72,7 +75,8 @@ extension PlanningCycle {
         }
         var rule: EvictionRule = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
         rule.excess = self.excess(for: .takeBack)
-        return self.victims(self.search(for: unit.subject, on: nodes, under: rule)) != nil
+        return rule.excess?.isEmpty == false
+            && self.victims(self.search(for: unit.subject, on: nodes, under: rule)) != nil
     }
 
     /// Whether the unit fits once the leaving pods are gone.
