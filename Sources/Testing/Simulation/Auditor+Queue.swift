@@ -20,6 +20,12 @@ extension Auditor {
                 let pod = snapshot.podIndex(of: target.key).map({ snapshot.pods[$0] }), pod.node == nil
             else { continue }
             let own = pod.group.map(StandIn.Workload.gang) ?? .controller(pod.controller)
+            // A gang has the highest priority of its waiting members. Those that Kueue has admitted go before other work.
+            if pod.group != nil,
+                snapshot.pods.contains(where: { $0.group == pod.group && $0.node == nil && $0.priority > pod.priority })
+            {
+                continue
+            }
             // Two holds may want the same capacity.
             if snapshot.pods.contains(where: {
                 $0.standIn?.workload == own && $0.nominatedNode == name && $0.requests == pod.requests
