@@ -9,9 +9,9 @@ extension ControlLoop {
         if self.isPaused { self.cancelScaleDowns() }
         if !self.isBlind, !self.scaleDowns.steps.isEmpty {
             self.perform(self.scaleDowns.step(self.taintWrites, self.view))
-            // A new leader first reads the stored places. Without them, it would cancel the moves.
+            // A new leader first reads the stored places. Without them, it would guess them, or cancel the moves.
             if now >= self.holdRecord.recallEnd {
-                self.perform(self.moves.step(&self.scaleDowns, self.holds, self.view))
+                self.perform(self.moves.step(&self.scaleDowns, &self.holds, self.view))
             }
         }
         if !self.interruptions.isIdle { self.perform(self.interruptions.step(self.view)) }

@@ -8,8 +8,7 @@ import SchedulingModel
 /// 3. `Evictions` asks `isWanted` after the notice, and before each replica's turn.
 /// 4. `step` gives up the old nodes, or opens them again if the move has failed.
 ///
-/// Claims, taints and the stored holds record each step, so a restarted process goes on. Without the stored holds, the
-/// move starts again.
+/// Claims, taints and the stored holds record each step, so a restarted process goes on.
 struct Moves: Sendable {
     var history: WorkHistory = WorkHistory()
     // The methods that remember their searches. `AnchorMoves` does not.
@@ -176,7 +175,7 @@ struct Moves: Sendable {
     }
 
     /// Continues the moves that give up a node.
-    mutating func step(_ nodes: inout ScaleDowns, _ holds: Holds, _ view: ClusterView) -> [Command] {
+    mutating func step(_ nodes: inout ScaleDowns, _ holds: inout Holds, _ view: ClusterView) -> [Command] {
         var commands: [Command] = []
         // In one batch, so that the replicas of a service get their turns together.
         var evictions: [Eviction] = []
@@ -187,7 +186,7 @@ struct Moves: Sendable {
                 nodes.empty(node.name, emptying)
                 if case .isDone = progress { self.emptying.state.succeeded() }
             } else if case .replaced(var replacement)? = nodes[node.name] {
-                progress = replacement.advance(on: node, besides: evictions, holds, view)
+                progress = replacement.advance(on: node, besides: evictions, &holds, view)
                 nodes.replace(node.name, replacement)
             }
             switch progress {

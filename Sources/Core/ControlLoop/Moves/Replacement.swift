@@ -22,7 +22,7 @@ struct Replacement: Hashable {
 
     /// - Parameter evictions: Those that the view does not show yet.
     mutating func advance(
-        on node: NodeState, besides evictions: [Eviction], _ holds: Holds, _ view: ClusterView
+        on node: NodeState, besides evictions: [Eviction], _ holds: inout Holds, _ view: ClusterView
     ) -> Moves.Progress {
         self.tainted = node.replacementTaint == nil ? nil : self.tainted ?? view.now
         let staying: [PodState] = view.workPods(on: node.name).filter { !view.isLeaving($0) }.map(\.state)
@@ -30,7 +30,7 @@ struct Replacement: Hashable {
             guard !self.hasBegun else { return .hasFailed }
             self.hasBegun = evictions.contains { $0[first.key] != nil }
             let isDue: Bool = view.now >= self.firstTurn || staying.contains { $0.stopCost.kind != .serves }
-            return isDue && !self.hasBegun ? self.begin(on: node.name, holds, view) : .waits
+            return isDue && !self.hasBegun ? self.begin(on: node.name, &holds, view) : .waits
         }
         guard view.isInUse(node.name) else {
             return self.tainted.map { view.now >= $0 + view.configuration.settleMillis } == true ? .isDone : .waits
@@ -48,20 +48,37 @@ struct Replacement: Hashable {
         }
     }
 
-    private mutating func begin(on name: NodeName, _ holds: Holds, _ view: ClusterView) -> Moves.Progress {
+    private mutating func begin(on name: NodeName, _ holds: inout Holds, _ view: ClusterView) -> Moves.Progress {
         let eviction: Eviction = Self.eviction(from: name, view)
         let pods: [PodState] = eviction.keys.compactMap { view.pods[$0]?.state }
-        // A taint may outlast the places: after a long outage, or if the watch shows it only after the move has failed.
-        // A survey then proposes the move again.
-        let isReady: Bool =
-            view.now < self.end + Self.millis / 2
-            && pods.allSatisfy { holds.destination(of: $0, in: view.gangs.gang(of: $0)) != nil }
-            && holds.areDestinationsOpen(of: pods, view)
+        func hasPlace(_ pod: PodState) -> Bool { holds.destination(of: pod, in: view.gangs.gang(of: pod)) != nil }
+        // After a long outage, a survey proposes the move again.
+        let isRecent: Bool = view.now < self.end + Self.millis / 2
+        // A taint may outlast the places: if they were not stored, or the watch shows it only after the move has failed.
+        if isRecent, self.hasNewNodes, !pods.contains(where: hasPlace) {
+            holds.keep(Self.placesOnUnusedNodes(for: pods, leaving: name, view), view)
+        }
+        let isReady: Bool = isRecent && pods.allSatisfy(hasPlace) && holds.areDestinationsOpen(of: pods, view)
         // A gang that has begun to leave needs no new nodes for that.
         guard isReady || !self.hasNewNodes || Set(pods.compactMap(view.gangs.gang)).contains(where: view.isBelowMinimum)
         else { return .hasFailed }
         self.hasBegun = true
         return .evicts(eviction)
+    }
+
+    /// Pairs each replaced node with one that was bought for this move. Empty unless all are there, and unused.
+    private static func placesOnUnusedNodes(
+        for pods: [PodState], leaving name: NodeName, _ view: ClusterView
+    ) -> [Assignment] {
+        let linked: [NodeName] = view.nodesRestarting(with: name)
+        let old: [NodeName] = linked.filter(view.scaleDowns.isReplaced)
+        for claim in view.launches.all.map(\.claim) where claim.replaces.map(linked.contains) == true {
+            guard let new = view.readyNodes(of: claim), new.count >= old.count, !new.contains(where: view.isInUse)
+            else { continue }
+            let next: [NodeName: NodeName] = Dictionary(uniqueKeysWithValues: zip(old, new))
+            return pods.compactMap { pod in pod.node.map { Assignment(pod: pod.key, node: next[$0] ?? $0) } }
+        }
+        return []
     }
 }
 
