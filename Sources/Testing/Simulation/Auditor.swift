@@ -260,7 +260,7 @@ struct Auditor {
             world.hasTeams && world.guarantees(of: world.teamShares.model(of: $0)).isEmpty
         }
         return self.podsThatMayNotBorrow(in: cluster, reportedAs: [.insufficientGPUs, .insufficientCPU], world)
-            .mapValues { $0 + unguaranteed }.filter { !$0.value.isEmpty }
+            .mapValues { $0 + unguaranteed }.filter { world.hasModels || !$0.value.isEmpty }
     }
 
     /// Returns a finding if the planner could still place a pending pod, with or without preemption.
