@@ -66,7 +66,8 @@ struct Replacement: Hashable {
         return .evicts(eviction)
     }
 
-    /// Pairs each replaced node with one that was bought for this move. Empty unless all are there, and unused.
+    /// Pairs each replaced node with one that was bought for this move. Empty unless all are there and unused, and suit
+    /// the pods. A pod may have come after the move was planned.
     private static func placesOnUnusedNodes(
         for pods: [PodState], leaving name: NodeName, _ view: ClusterView
     ) -> [Assignment] {
@@ -76,7 +77,13 @@ struct Replacement: Hashable {
             guard let new = view.readyNodes(of: claim), new.count >= old.count, !new.contains(where: view.isInUse)
             else { continue }
             let next: [NodeName: NodeName] = Dictionary(uniqueKeysWithValues: zip(old, new))
-            return pods.compactMap { pod in pod.node.map { Assignment(pod: pod.key, node: next[$0] ?? $0) } }
+            let places: [Assignment] = pods.compactMap { pod in
+                guard !pod.repeatsWork, let node = pod.node.flatMap({ view.nodes[next[$0] ?? $0] }),
+                    pod.constraints.selects(node), pod.constraints.untoleratedTaint(of: node) == nil
+                else { return nil }
+                return Assignment(pod: pod.key, node: node.name)
+            }
+            return places.count == pods.count ? places : []
         }
         return []
     }
