@@ -22,7 +22,9 @@ extension Auditor {
             let own = pod.group.map(StandIn.Workload.gang) ?? .controller(pod.controller)
             // A gang has the highest priority of its waiting members. Those that Kueue has admitted go before other work.
             if pod.group != nil,
-                snapshot.pods.contains(where: { $0.group == pod.group && $0.node == nil && $0.priority > pod.priority })
+                snapshot.pods.contains(where: {
+                    $0.group == pod.group && $0.schedulingPhase == .pending && $0.priority > pod.priority
+                })
             {
                 continue
             }

@@ -260,7 +260,17 @@ struct Auditor {
             world.hasTeams && world.guarantees(of: world.teamShares.model(of: $0)).isEmpty
         }
         return self.podsThatMayNotBorrow(in: cluster, reportedAs: [.insufficientGPUs, .insufficientCPU], world)
-            .mapValues { $0 + unguaranteed }.filter { world.hasModels || !$0.value.isEmpty }
+            .mapValues { $0 + unguaranteed }.filter { !$1.isEmpty || Self.exceedsEveryModel($0, world) }
+    }
+
+    /// Whether the pod, or its gang's minimum, is larger than its team's guarantee on each model.
+    private static func exceedsEveryModel(_ key: PodKey, _ world: ChaosWorld) -> Bool {
+        guard world.hasModels, let pod = world.store.pods[key]?.state,
+            let team = pod.labels[SimulatedWorkload.teamLabel]
+        else { return false }
+        let least: Int = (pod.group.flatMap { world.store.groups[$0]?.minMember } ?? 1) * pod.cardThousandths
+        let shares: TeamShares = world.teamShares
+        return world.store.nodes.keys.allSatisfy { least > shares.guaranteed(to: team, on: shares.model(of: $0)) }
     }
 
     /// Returns a finding if the planner could still place a pending pod, with or without preemption.
