@@ -141,6 +141,9 @@ def tell_of_shrinking(stage):
 
 
 def main():
+    if len(sys.argv) < 2 or sys.argv[1] in ("-h", "--help"):
+        print(__doc__, end="")
+        sys.exit(64 if len(sys.argv) < 2 else 0)
     binaries = pathlib.Path(sys.argv[1])
     with tempfile.TemporaryDirectory(prefix="berth-demo-") as folder:
         folder = pathlib.Path(folder)
