@@ -65,6 +65,8 @@ struct ScriptedCluster: LoopWorld {
                 self.pools[0].disruptionBudgets = [NodeDisruptionBudget(limit: .count(0))]
                 self.pools[0].disruptionBudgets[0].reasons = [reason]
             }
+            self.pools[0].warmNodes = try line.count("warm") ?? 0
+            self.pools[0].isBesideAutoscaler = line.flag("beside-autoscaler")
             self.pools[0].reusesLeavingNodes = line.flag("node-group")
             if line.flag("one-zone") {
                 let key = OfferingKey(instanceType: "box-8", zone: "a", capacityType: .onDemand)
@@ -155,6 +157,10 @@ struct ScriptedCluster: LoopWorld {
         case "owner": self.put(owner: try line.name(), wanting: try line.count("wants"))
         case "cancel": self.put(owner: try line.name(), wanting: 0)
         case "delete": self.beginTermination(of: try self.knownPod(&line))
+        case "budget":
+            let budget: DisruptionBudget = DisruptionBudget(
+                namespace: "ml", name: "all", selector: LabelSelector([]), disruptionsAllowed: 1)
+            self.events.append(.budgetsChanged([budget]))
         case "lag": self.laggingNodes.insert(NodeName(try line.name()))
         case "update":
             guard let node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
