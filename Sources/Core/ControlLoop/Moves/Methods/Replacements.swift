@@ -191,6 +191,11 @@ struct Replacements: Sendable {
             !trials.hasRivalForMachine, trials.anchorNodes(for: workload) == nil,
             services.allSatisfy({ view.impliedBudget(of: $0).readyCount > 1 })
         else { return nil }
+        // A successor under a budget may not borrow, and could wait for ever.
+        guard
+            view.configuration.planner.queue.guarantees.isEmpty
+                || !trials.snapshot.budgets.contains(where: { workload.pods.contains(where: $0.covers) })
+        else { return nil }
         var pools = counted
         pools.remove(workload.bought[0].offering, fromPoolAt: pool)
         let offers = trials.planner.offers(for: workload, pools: pools, atSeconds: view.wallSeconds)
