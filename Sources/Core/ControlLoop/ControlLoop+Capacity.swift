@@ -9,7 +9,7 @@ extension ControlLoop {
         if self.isPaused { self.cancelScaleDowns() }
         if !self.isBlind, !self.scaleDowns.steps.isEmpty {
             self.perform(self.scaleDowns.step(self.taintWrites, self.view))
-            // A new leader first reads the stored places. Without them, it would guess them, or cancel the moves.
+            // A new leader first reads the stored places, so that it need not guess them or cancel the moves.
             if now >= self.holdRecord.recallEnd {
                 self.perform(self.moves.step(&self.scaleDowns, &self.holds, self.view))
             }
