@@ -212,6 +212,7 @@ extension Auditor {
         do throws(RefusedPlan) {
             let plan = try Planner().plan(snapshot)
             var planner = CapacityPlanner()
+            planner.sparesAccelerators = true
             planner.seenByAutoscaler = Set(cluster.pods.filter(\.isOrdinaryAndPending).map(\.state.key))
             let purchases = try planner.plan(snapshot, leaving: plan, pools: pools)
             return purchases.purchases.first.map {

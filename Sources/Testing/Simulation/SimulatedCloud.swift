@@ -192,9 +192,11 @@ struct SimulatedCloud {
                 case .autoscaler: template.labels["cloud.google.com/gke-spot"] = "true"
                 }
                 let key = OfferingKey(instanceType: "box-\(devices)", zone: zone, capacityType: capacityType)
-                return NodeOffering(
+                var offering: NodeOffering = NodeOffering(
                     pool: "gpus", key: key, pricePerHourMicroUSD: Int64(price) * 1_000_000,
                     interruptionsPerHour: capacityType == .spot ? 0.05 : 0, template: template)
+                offering.capacity = ResourceAmounts([.nvidiaGPU: Int64(devices)])
+                return offering
             }, minNodes: generator.int(in: 0...kept), maxNodes: maxNodes,
             launchLevel: promises ? 0 : nil)
         pool.warmNodes = generator.int(in: 0...kept)

@@ -33,11 +33,6 @@ struct SimulatedNeighbour {
         // A limit must not keep the pool below its minimum.
         if pool.minNodes + pool.warmNodes == 0 { pool.limits = [.nvidiaGPU: 16] }
         if let most = options.maxPerHourMicroUSD { pool.spendLimits = [SpendLimit(.total, maxPerHourMicroUSD: most)] }
-        for index in pool.offerings.indices {
-            let template = pool.offerings[index].template
-            let count = template.claimableDevices.map { Int64($0.devices.count) } ?? template.allocatable[.nvidiaGPU]
-            pool.offerings[index].capacity = ResourceAmounts([.nvidiaGPU: count])
-        }
         return pool
     }
 }
