@@ -49,6 +49,20 @@ struct PurchaseTests {
         #expect(plan.lines == ["1 x dear-8 on-demand in b", "1 x box-8 on-demand in a"])
     }
 
+    @Test("a gang that fits partly on a free node gets the rest from what a later gang leaves")
+    func besideLaterGang() throws {
+        let (first, group) = self.gang(6, gpus: 1)
+        let later = (0..<6).map { (rank: Int) in PodState.gpu("u-\(rank)", count: 1, group: "tuner", rank: rank) }
+        let second = PodGroup(
+            key: PodGroupKey(namespace: "ml", name: "tuner"), minMember: 6,
+            topology: [TopologyConstraint(axis: .host, isRequired: true)])
+        let plan = try Shop.purchases(
+            pods: first + later, groups: [group, second], nodes: [.gpu("free", count: 4)],
+            pools: [Shop.pool([self.large])])
+        #expect(plan.lines == ["1 x box-8 on-demand in a"])
+        #expect(plan.unserved == [])
+    }
+
     @Test("within a limit, no nodes are bought for a gang if a pod of higher priority would take one")
     func limitBesideGang() throws {
         let (pods, group) = self.gang(2, gpus: 8)

@@ -64,7 +64,12 @@ extension CapacityPlanner {
             return sizes.contains { !devices.isMultiple(of: $0) }
         }
         guard leavesDevices, (2...Self.turnLimit).contains(gangs.count) else { return existing }
-        for gang in gangs where gang.pods.contains(where: inTurns.isPending) {
+        // A gang that fits partly on existing nodes goes last, because what the others leave may complete it.
+        func fitsPartly(_ gang: CapacityDemand.Gang) -> Bool {
+            gang.pods.contains { existing.fitting.contains(inTurns.original.pods[$0].key) }
+        }
+        for gang in gangs.filter({ !fitsPartly($0) }) + gangs.filter(fitsPartly)
+        where gang.pods.contains(where: inTurns.isPending) {
             _ = try self.buyAtOnce([gang], &left, &inTurns)
         }
         let members: [Int] = gangs.flatMap(\.pods)
