@@ -34,6 +34,8 @@ struct LaunchMatching {
     /// The pods without a place. The next is last.
     private var unmatched: [StandIn.Workload: [PlannedWork.Kind: [PodState]]] = [:]
     private var matched: [NodeName: Counts] = [:]
+    /// The workloads that have a place on a node which other work has taken.
+    private var crowded: Set<StandIn.Workload> = []
     private let earlyNodes: [String: [NodeName]]
     private let lateTokens: Set<String>
 
@@ -69,9 +71,10 @@ struct LaunchMatching {
         for group in groups where !self.match(group) { self.endedTokens += group.map(\.claim.token) }
     }
 
-    /// Whether pods of the workload need devices, and have no place.
+    /// Whether pods of the workload need devices, and have no place, or one that other work has taken.
     func lacksPlaces(for workload: StandIn.Workload) -> Bool {
-        self.unmatched[workload]?.contains { $0.key.thousandths > 0 && !$0.value.isEmpty } ?? false
+        self.crowded.contains(workload)
+            || self.unmatched[workload]?.contains { $0.key.thousandths > 0 && !$0.value.isEmpty } ?? false
     }
 
     /// The launches whose work runs on a machine of an equal launch, and those launches. That happens if a node is ready
@@ -178,6 +181,7 @@ struct LaunchMatching {
         for entry in work {
             for _ in 0..<entry.machineCount {
                 guard let slot = open.first, self.fill(slot, with: entry.podCounts) else { break }
+                if open.count <= taken.count { self.crowded.formUnion(entry.podCounts.keys.map(\.workload)) }
                 open.removeFirst()
             }
         }
