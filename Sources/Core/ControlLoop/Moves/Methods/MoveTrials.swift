@@ -78,14 +78,14 @@ struct MoveTrials {
         let plain = NodeState(
             name: NodeName("(plain)"), labels: node.labels.filter { Self.plainLabels.contains($0.key) })
         // kube-scheduler would put the successors on an empty node. If it was kept warm, Berth would buy the next one.
-        let empty: [NodeState] = self.limits.closedNodes.filter { !self.view.isInUse($0) }.compactMap {
-            self.view.nodes[$0]
-        }
+        let empty: [NodeState] =
+            self.limits.closedNodes.filter { !self.view.isInUse($0) }.compactMap { self.view.nodes[$0] }
+            + self.pools.filter { $0.warmNodes > 0 }.flatMap(\.offerings).map(\.template)
         let mayGo = pods.allSatisfy { pod in
             !self.limits.protectedPods.contains(pod.key) && !pod.isTerminating
                 && self.view.pods[pod.key].map(self.view.isLeftToAutoscaler) ?? false
                 && pod.constraints.selects(plain) && pod.constraints.volumes.allow(plain)
-                && !empty.contains { pod.constraints.selects($0) && pod.constraints.untoleratedTaint(of: $0) == nil }
+                && !empty.contains { $0.runs(pod) }
         }
         let total = pods.reduce(into: ResourceAmounts()) { $0.add($1.requests) }
         guard mayGo, total.entries.allSatisfy({ !$0.name.isExtended && $0.amount <= node.allocatable[$0.name] / 2 }),
