@@ -90,9 +90,7 @@ extension PlanningCycle {
         guard !self.isAlreadySatisfied(unit, on: nodes) else { return false }
 
         // A preemptor comes here in every cycle until its victims are gone. It must not start a search each time.
-        let fits = self.reservations.looking(at: &self.state) {
-            PreemptionSearch.fits(unit.subject, on: &$0, among: nodes)
-        }
+        let fits: Bool = self.fitsLater(unit, on: nodes)
         if fits, mayEvict { self.preemption.steps.spend(1, on: unit.subject) }
         let search =
             mayEvict && !fits
@@ -114,6 +112,11 @@ extension PlanningCycle {
         }
         self.preempt(victims, for: unit, on: nodes)
         return true
+    }
+
+    /// Whether the unit fits once the leaving pods are gone.
+    mutating func fitsLater(_ unit: DemandUnit, on nodes: NodeBitset?) -> Bool {
+        self.reservations.looking(at: &self.state) { PreemptionSearch.fits(unit.subject, on: &$0, among: nodes) }
     }
 
     private func waitsForPurchase(_ unit: DemandUnit, sparing victims: [VictimUnit]) -> Bool {

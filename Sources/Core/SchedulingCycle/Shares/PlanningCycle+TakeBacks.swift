@@ -73,15 +73,17 @@ extension PlanningCycle {
         guard self.isTakeBackDue(for: unit), self.preemption.steps.allowance(for: unit.subject) > 0 else {
             return false
         }
-        var rule: EvictionRule = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
-        rule.excess = self.excess(for: .takeBack)
-        return rule.excess?.isEmpty == false
-            && self.victims(self.search(for: unit.subject, on: nodes, under: rule)) != nil
+        let excess: ExcessLedger = self.excess(for: .takeBack)
+        return !excess.isEmpty && self.borrowers(displacedBy: unit, on: nodes, from: excess) != nil
     }
 
-    /// Whether the unit fits once the leaving pods are gone.
-    private mutating func fitsLater(_ unit: DemandUnit, on nodes: NodeBitset?) -> Bool {
-        self.reservations.looking(at: &self.state) { PreemptionSearch.fits(unit.subject, on: &$0, among: nodes) }
+    /// The cheapest borrowers whose capacity lets the unit start on these nodes; nil if there are too few.
+    private mutating func borrowers(
+        displacedBy unit: DemandUnit, on nodes: NodeBitset?, from excess: ExcessLedger
+    ) -> [VictimUnit]? {
+        var rule: EvictionRule = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
+        rule.excess = excess
+        return self.victims(self.search(for: unit.subject, on: nodes, under: rule))
     }
 
     private mutating func searchKey(for unit: DemandUnit, on nodes: NodeBitset?) -> GuaranteeRecord.Search? {
@@ -116,7 +118,7 @@ extension PlanningCycle {
         return false
     }
 
-    /// Evicts the cheapest borrowers whose capacity lets the unit start on these nodes.
+    /// Evicts borrowers, so that the unit can start on these nodes.
     private mutating func reclaim(for unit: DemandUnit, on nodes: NodeBitset?, from excess: ExcessLedger) -> Bool {
         guard !excess.isEmpty, let time = self.rules.reclaimSeconds(of: unit.ticket),
             time <= self.rules.now || self.configuration.detail > .decisions || self.mayPreemptNow(unit),
@@ -125,10 +127,8 @@ extension PlanningCycle {
         let key: GuaranteeRecord.Search? = self.searchKey(for: unit, on: nodes)
         guard key.map(self.guarantees.hopeless.contains) != true else { return false }
         let plain = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
-        var rule = plain
-        rule.excess = excess
         let fits: Bool = self.fitsLater(unit, on: nodes)
-        guard let victims = fits ? [] : self.victims(self.search(for: unit.subject, on: nodes, under: rule)) else {
+        guard let victims = fits ? [] : self.borrowers(displacedBy: unit, on: nodes, from: excess) else {
             if let key { self.guarantees.hopeless.insert(key) }
             return false
         }
