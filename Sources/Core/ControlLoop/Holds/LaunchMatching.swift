@@ -34,8 +34,8 @@ struct LaunchMatching {
     /// The pods without a place. The next is last.
     private var unmatched: [StandIn.Workload: [PlannedWork.Kind: [PodState]]] = [:]
     private var matched: [NodeName: Counts] = [:]
-    /// The workloads that have a place on a node which other work has taken.
-    private var crowded: Set<StandIn.Workload> = []
+    /// The gangs that have lost a machine to other work, and can get another.
+    private var incomplete: Set<StandIn.Workload> = []
     private let earlyNodes: [String: [NodeName]]
     private let lateTokens: Set<String>
 
@@ -71,9 +71,9 @@ struct LaunchMatching {
         for group in groups where !self.match(group) { self.endedTokens += group.map(\.claim.token) }
     }
 
-    /// Whether pods of the workload need devices, and have no place, or one that other work has taken.
+    /// Whether pods of the workload need devices, and have no place yet.
     func lacksPlaces(for workload: StandIn.Workload) -> Bool {
-        self.crowded.contains(workload)
+        self.incomplete.contains(workload)
             || self.unmatched[workload]?.contains { $0.key.thousandths > 0 && !$0.value.isEmpty } ?? false
     }
 
@@ -132,7 +132,9 @@ struct LaunchMatching {
         }
         let slots: [Slot] = launches.flatMap(self.slots).sorted { rank($0) < rank($1) }
         let before: Int = self.places.count
-        self.divide(work.joined().filter { $0.freeNode == nil }, among: slots)
+        let gangs: [StandIn.Workload] = self.divide(work.joined().filter { $0.freeNode == nil }, among: slots)
+            .filter { $0.gang != nil }
+        if !gangs.isEmpty, self.canBuyAnother(like: launches[0].claim) { self.incomplete.formUnion(gangs) }
         // An order may wait in a cloud's queue for days. No free node idles for so long.
         for entry in zip(launches, work).flatMap({ self.isLate($0) ? [] : $1 }) {
             guard let node = entry.freeNode, self.isUsable(node) else { continue }
@@ -153,7 +155,8 @@ struct LaunchMatching {
         return [PlannedWork(Dictionary(uniqueKeysWithValues: counts), machineCount: claim.count)]
     }
 
-    private mutating func divide(_ planned: [PlannedWork], among slots: [Slot]) {
+    /// - Returns: The workloads that have got a machine on which other work runs.
+    private mutating func divide(_ planned: [PlannedWork], among slots: [Slot]) -> [StandIn.Workload] {
         var work: [PlannedWork] = planned
         var entries: [PlannedWork.Kind: [Int]] = [:]
         for index in work.indices {
@@ -178,13 +181,15 @@ struct LaunchMatching {
             }
         }
         var open: ArraySlice<Slot> = (empty + taken)[...]
+        var displaced: [StandIn.Workload] = []
         for entry in work {
             for _ in 0..<entry.machineCount {
                 guard let slot = open.first, self.fill(slot, with: entry.podCounts) else { break }
-                if open.count <= taken.count { self.crowded.formUnion(entry.podCounts.keys.map(\.workload)) }
+                if open.count <= taken.count { displaced += entry.podCounts.keys.map(\.workload) }
                 open.removeFirst()
             }
         }
+        return displaced
     }
 
     /// - Returns: Whether a pod has got a place.
@@ -233,6 +238,14 @@ struct LaunchMatching {
     }
 
     // MARK: Machines
+
+    private func canBuyAnother(like claim: LaunchClaim) -> Bool {
+        guard let pool = self.view.countedPools.first(where: { $0.name == claim.pool }),
+            let offering = pool.offerings.first(where: { $0.key == claim.offering })
+        else { return false }
+        return min(pool.headroom, pool.availableCount(of: offering)) > 0
+            && !self.view.launches.backoff.blocked(atSeconds: self.view.now.seconds).contains(claim.offeringID)
+    }
 
     private func hasDevices(_ name: NodeName) -> Bool {
         let node: NodeState? = (self.futureNodes ?? self.view.nodes)[name]
