@@ -56,7 +56,7 @@ extension CapacityPlanner {
     private func buyWhatIsMissing(
         _ gangs: [CapacityDemand.Gang], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
     ) throws(RefusedPlan) -> UseOfExistingNodes {
-        var (left, inTurns): (AvailableOfferings, PurchaseTrial) = (available, trial)
+        let before: (available: AvailableOfferings, trial: PurchaseTrial) = (available, trial)
         let existing: UseOfExistingNodes = try self.buyAtOnce(gangs, &available, &trial)
         let sizes: [Int] = trial.usedNodes.keys.map { available.offerings[$0].deviceCount }.filter { $0 > 0 }
         let leavesDevices: Bool = gangs.contains { gang in
@@ -64,20 +64,23 @@ extension CapacityPlanner {
             return sizes.contains { !devices.isMultiple(of: $0) }
         }
         guard leavesDevices, (2...Self.turnLimit).contains(gangs.count) else { return existing }
-        // A gang that fits partly on existing nodes goes last, because what the others leave may complete it.
+        // What the others leave may complete a gang that fits partly on existing nodes, so it is also tried last.
         func fitsPartly(_ gang: CapacityDemand.Gang) -> Bool {
-            gang.pods.contains { existing.fitting.contains(inTurns.original.pods[$0].key) }
+            gang.pods.contains { existing.fitting.contains(before.trial.original.pods[$0].key) }
         }
-        for gang in gangs.filter({ !fitsPartly($0) }) + gangs.filter(fitsPartly)
-        where gang.pods.contains(where: inTurns.isPending) {
-            _ = try self.buyAtOnce([gang], &left, &inTurns)
-        }
+        let reordered: [CapacityDemand.Gang] = gangs.filter { !fitsPartly($0) } + gangs.filter(fitsPartly)
         let members: [Int] = gangs.flatMap(\.pods)
-        if members.allSatisfy({ trial.isPending($0) || !inTurns.isPending($0) }),
-            inTurns.placedCount(of: members) > trial.placedCount(of: members)
-                || inTurns.pricePerHourMicroUSD(left) < trial.pricePerHourMicroUSD(available)
-        {
-            (available, trial) = (left, inTurns)
+        for order in reordered.map(\.key) == gangs.map(\.key) ? [gangs] : [gangs, reordered] {
+            var (left, inTurns): (AvailableOfferings, PurchaseTrial) = before
+            for gang in order where gang.pods.contains(where: inTurns.isPending) {
+                _ = try self.buyAtOnce([gang], &left, &inTurns)
+            }
+            if members.allSatisfy({ trial.isPending($0) || !inTurns.isPending($0) }),
+                inTurns.placedCount(of: members) > trial.placedCount(of: members)
+                    || inTurns.pricePerHourMicroUSD(left) < trial.pricePerHourMicroUSD(available)
+            {
+                (available, trial) = (left, inTurns)
+            }
         }
         return existing
     }
