@@ -10,12 +10,10 @@ enum Shop {
         _ type: String, price: Int64, gpus: Int, zone: String = "a", _ capacityType: CapacityType = .onDemand,
         interruptions: Double = 0, pool: String = "gpus", path: [String?] = []
     ) -> NodeOffering {
-        var offering = NodeOffering(
+        NodeOffering(
             pool: pool, key: OfferingKey(instanceType: type, zone: zone, capacityType: capacityType),
             pricePerHourMicroUSD: price, interruptionsPerHour: interruptions,
             template: .gpu("template", count: gpus, path: path, labels: ["topology.kubernetes.io/zone": zone]))
-        offering.capacity = ResourceAmounts([.nvidiaGPU: Int64(gpus)])
-        return offering
     }
 
     static func pool(_ offerings: [NodeOffering], maxNodes: Int = 1000, launchLevel: Int? = nil) -> NodePool {

@@ -39,9 +39,7 @@ extension [NodePool] {
             let steady = pool.offerings.filter { $0.key.capacityType == .onDemand }
             let choices = (steady.isEmpty ? pool.offerings : steady).map { offering in
                 let count: Int = Swift.min(10_000, pool.maxNodes, pools[index].availableCount(of: offering))
-                // A program that uses the library need not state the machine's capacity.
-                let each: Int = offering.deviceCount > 0 ? offering.deviceCount : offering.template.cardCount
-                return (offering: offering, count: count, deviceCount: count * each)
+                return (offering: offering, count: count, deviceCount: count * offering.deviceCount)
             }
             guard let best = choices.max(by: { $0.deviceCount < $1.deviceCount }), best.deviceCount > 0 else {
                 continue

@@ -47,8 +47,10 @@ public struct NodeOffering: Hashable, Sendable {
     public var template: NodeState
     /// The machine's total capacity, including the part that is not allocatable. It counts towards the pool's limits.
     public var capacity = ResourceAmounts()
-    /// The number of accelerators in the machine.
-    package var deviceCount: Int { Int(clamping: self.capacity.entries.first { $0.name.isExtended }?.amount ?? 0) }
+    /// The number of accelerators in the machine. A program that uses the library need not state `capacity`.
+    package var deviceCount: Int {
+        self.capacity.entries.first { $0.name.isExtended }.map { Int(clamping: $0.amount) } ?? self.template.cardCount
+    }
     /// Whether Berth currently must not buy this offering, for example because the last launch was refused.
     package var isBlocked = false
     /// Whether the price is a guess, or that of another region or year.
