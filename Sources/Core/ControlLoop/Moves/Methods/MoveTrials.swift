@@ -77,7 +77,8 @@ struct MoveTrials {
         let pods = self.trial.pods.filter { $0.node == node.name && !$0.isDaemonOrStaticPod }
         let plain = NodeState(
             name: NodeName("(plain)"), labels: node.labels.filter { Self.plainLabels.contains($0.key) })
-        // kube-scheduler would put the successors on an empty node. If it was kept warm, Berth would buy the next one.
+        // kube-scheduler would put the successors on an empty node, and Berth would then evict them again.
+        // A pool with warm nodes gets such a node sooner or later, so its templates count too.
         let empty: [NodeState] =
             self.limits.closedNodes.filter { !self.view.isInUse($0) }.compactMap { self.view.nodes[$0] }
             + self.pools.filter { $0.warmNodes > 0 }.flatMap(\.offerings).map(\.template)
