@@ -178,6 +178,8 @@ struct SimulatedCloud {
         let maxNodes = generator.int(in: 1...6)
         // Some pools keep nodes even without a workload, through `minNodes` or `warmNodes`.
         let kept = generator.once(in: 3) ? min(2, maxNodes) : 0
+        // Pods without GPUs get a machine only from a pool that has a type without them.
+        if kept == 0, maxNodes > 2 { offerings.append(("a", 0, .spot, 1)) }
         var pool = NodePool(
             name: "gpus",
             offerings: offerings.map { zone, devices, capacityType, price in
