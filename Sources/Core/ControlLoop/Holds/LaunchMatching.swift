@@ -34,8 +34,10 @@ struct LaunchMatching {
     /// The pods without a place. The next is last.
     private var unmatched: [StandIn.Workload: [PlannedWork.Kind: [PodState]]] = [:]
     private var matched: [NodeName: Counts] = [:]
-    /// The gangs that have lost a machine to other work, and can get another.
+    /// The gangs that have lost machines to other work, and can get new ones.
     private var incomplete: Set<StandIn.Workload> = []
+    /// By pool: how many new machines those gangs need.
+    private var lostCounts: [String: Int] = [:]
     private let earlyNodes: [String: [NodeName]]
     private let lateTokens: Set<String>
 
@@ -71,7 +73,7 @@ struct LaunchMatching {
         for group in groups where !self.match(group) { self.endedTokens += group.map(\.claim.token) }
     }
 
-    /// Whether pods of the workload need devices, and have no place yet.
+    /// Whether pods of the workload need devices, and have no place, or need a machine in place of a lost one.
     func lacksPlaces(for workload: StandIn.Workload) -> Bool {
         self.incomplete.contains(workload)
             || self.unmatched[workload]?.contains { $0.key.thousandths > 0 && !$0.value.isEmpty } ?? false
@@ -132,9 +134,8 @@ struct LaunchMatching {
         }
         let slots: [Slot] = launches.flatMap(self.slots).sorted { rank($0) < rank($1) }
         let before: Int = self.places.count
-        let gangs: [StandIn.Workload] = self.divide(work.joined().filter { $0.freeNode == nil }, among: slots)
-            .filter { $0.gang != nil }
-        if !gangs.isEmpty, self.canBuyAnother(like: launches[0].claim) { self.incomplete.formUnion(gangs) }
+        let lost: [PlannedWork] = self.divide(work.joined().filter { $0.freeNode == nil }, among: slots)
+        self.noteIncompleteGangs(in: lost, of: launches[0].claim)
         // An order may wait in a cloud's queue for days. No free node idles for so long.
         for entry in zip(launches, work).flatMap({ self.isLate($0) ? [] : $1 }) {
             guard let node = entry.freeNode, self.isUsable(node) else { continue }
@@ -142,6 +143,17 @@ struct LaunchMatching {
         }
         return launches.contains(where: \.isUnderWay) || self.places.count > before
             || slots.contains { self.view.workPods(on: $0.node).isEmpty }
+    }
+
+    /// - Parameter lost: One entry for each machine.
+    private mutating func noteIncompleteGangs(in lost: [PlannedWork], of claim: LaunchClaim) {
+        let gangs: [[StandIn.Workload]] = lost.map { $0.podCounts.keys.map(\.workload).filter { $0.gang != nil } }
+        let count: Int = gangs.count { !$0.isEmpty }
+        guard count > 0, self.buyableCount(like: claim) >= self.lostCounts[claim.pool, default: 0] + count else {
+            return
+        }
+        self.lostCounts[claim.pool, default: 0] += count
+        self.incomplete.formUnion(gangs.joined())
     }
 
     /// The claims of earlier releases name only a gang. Its members are then spread evenly.
@@ -155,8 +167,8 @@ struct LaunchMatching {
         return [PlannedWork(Dictionary(uniqueKeysWithValues: counts), machineCount: claim.count)]
     }
 
-    /// - Returns: The workloads that have got a machine on which other work runs.
-    private mutating func divide(_ planned: [PlannedWork], among slots: [Slot]) -> [StandIn.Workload] {
+    /// - Returns: The planned work of each machine that other work has taken.
+    private mutating func divide(_ planned: [PlannedWork], among slots: [Slot]) -> [PlannedWork] {
         var work: [PlannedWork] = planned
         var entries: [PlannedWork.Kind: [Int]] = [:]
         for index in work.indices {
@@ -181,15 +193,15 @@ struct LaunchMatching {
             }
         }
         var open: ArraySlice<Slot> = (empty + taken)[...]
-        var displaced: [StandIn.Workload] = []
+        var lost: [PlannedWork] = []
         for entry in work {
             for _ in 0..<entry.machineCount {
                 guard let slot = open.first, self.fill(slot, with: entry.podCounts) else { break }
-                if open.count <= taken.count { displaced += entry.podCounts.keys.map(\.workload) }
+                if open.count <= taken.count { lost.append(entry) }
                 open.removeFirst()
             }
         }
-        return displaced
+        return lost
     }
 
     /// - Returns: Whether a pod has got a place.
@@ -239,12 +251,13 @@ struct LaunchMatching {
 
     // MARK: Machines
 
-    private func canBuyAnother(like claim: LaunchClaim) -> Bool {
-        guard let pool = self.view.countedPools.first(where: { $0.name == claim.pool }),
+    private func buyableCount(like claim: LaunchClaim) -> Int {
+        guard !self.view.isPaused,
+            !self.view.launches.backoff.blocked(atSeconds: self.view.now.seconds).contains(claim.offeringID),
+            let pool = self.view.countedPools.first(where: { $0.name == claim.pool }),
             let offering = pool.offerings.first(where: { $0.key == claim.offering })
-        else { return false }
-        return min(pool.headroom, pool.availableCount(of: offering)) > 0
-            && !self.view.launches.backoff.blocked(atSeconds: self.view.now.seconds).contains(claim.offeringID)
+        else { return 0 }
+        return min(pool.headroom, pool.availableCount(of: offering))
     }
 
     private func hasDevices(_ name: NodeName) -> Bool {
