@@ -49,7 +49,7 @@ extension CapacityPlanner {
         var passed: Set<PodGroupKey> = []
     }
 
-    /// The most gangs that are also tried one after the other. Each costs a plan of the whole cluster.
+    /// The most gangs that are also tried one after the other. Each costs up to two plans of the whole cluster.
     private static let turnLimit: Int = 8
 
     /// Buys for the gangs at once, or one after the other if they gain by using what the earlier ones leave.
@@ -64,7 +64,7 @@ extension CapacityPlanner {
             return sizes.contains { !devices.isMultiple(of: $0) }
         }
         guard leavesDevices, (2...Self.turnLimit).contains(gangs.count) else { return existing }
-        // What the others leave may complete a gang that fits partly on existing nodes, so it is also tried last.
+        // Gangs that fit partly on existing nodes are also tried last: what the others leave may complete them.
         func fitsPartly(_ gang: CapacityDemand.Gang) -> Bool {
             gang.pods.contains { existing.fitting.contains(before.trial.original.pods[$0].key) }
         }

@@ -47,7 +47,7 @@ public struct NodeOffering: Hashable, Sendable {
     public var template: NodeState
     /// The machine's total capacity, including the part that is not allocatable. It counts towards the pool's limits.
     public var capacity = ResourceAmounts()
-    /// The number of accelerators in the machine. A program that uses the library need not state `capacity`.
+    /// The number of accelerators in the machine. If `capacity` states none, those of the template's device pools.
     package var deviceCount: Int {
         self.capacity.entries.first { $0.name.isExtended }.map { Int(clamping: $0.amount) } ?? self.template.cardCount
     }

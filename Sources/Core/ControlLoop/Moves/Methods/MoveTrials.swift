@@ -78,7 +78,7 @@ struct MoveTrials {
         let plain = NodeState(
             name: NodeName("(plain)"), labels: node.labels.filter { Self.plainLabels.contains($0.key) })
         // kube-scheduler would put the successors on an empty node, and Berth would then evict them again.
-        // A pool with warm nodes gets such a node sooner or later, so its templates count too.
+        // A pool with warm nodes may get such a node at any time, so its templates count too.
         let empty: [NodeState] =
             self.limits.closedNodes.filter { !self.view.isInUse($0) }.compactMap { self.view.nodes[$0] }
             + self.pools.filter { $0.warmNodes > 0 }.flatMap(\.offerings).map(\.template)
