@@ -165,8 +165,10 @@ struct AuditorActionTests {
         }
     }
 
-    @Test("the first in the queue needs no reservation only if kube-scheduler's nominees leave it too little")
-    func keptCapacity() {
+    @Test(
+        "the first in the queue needs no reservation only if kube-scheduler's nominees leave it too little",
+        arguments: [false, true])
+    func keptCapacity(isPlanned: Bool) {
         let waiting = Self.pod("a", on: nil, devices: 8).state
         let entry = QueueEntry(
             group: nil, pods: [waiting.key], owner: "ml", priority: 0, deviceCount: 8, waitingSinceSeconds: 1,
@@ -174,11 +176,13 @@ struct AuditorActionTests {
         func isExcused(keeping names: [NodeName]) -> Bool {
             let nominees = names.map { name in
                 var pod = Self.pod("for-\(name)", on: nil, devices: 1).state
-                (pod.schedulingPhase, pod.nominatedNode) = (.foreignScheduler("other"), name)
+                (pod.schedulingPhase, pod.nominatedNode) = (isPlanned ? .pending : .foreignScheduler("other"), name)
                 return pod
             }
             let nodes = ["n0", "n1"].map { NodeState.simulated($0, Hardware(devices: 8), rack: nil) }
-            return Auditor.needsKeptCapacity(entry, in: ClusterSnapshot(nodes: nodes, pods: [waiting] + nominees))
+            return Auditor.needsKeptCapacity(entry, in: ClusterSnapshot(nodes: nodes, pods: [waiting] + nominees)) {
+                isPlanned && $0 != waiting.key
+            }
         }
         #expect(!isExcused(keeping: [Self.n0]))
         #expect(isExcused(keeping: [Self.n0, Self.n1]))

@@ -158,10 +158,15 @@ extension Auditor {
 
     /// Whether the entry cannot fit beside kube-scheduler's nominees, gangs that have lost all members, and work for which
     /// nodes were bought. Those go first, and a reservation cannot wait for their end.
-    static func needsKeptCapacity(_ entry: QueueEntry, in snapshot: ClusterSnapshot) -> Bool {
+    ///
+    /// - Parameter isOrdinary: Whether kube-scheduler places a pod that Berth plans.
+    static func needsKeptCapacity(
+        _ entry: QueueEntry, in snapshot: ClusterSnapshot, isOrdinary: (PodKey) -> Bool
+    ) -> Bool {
         let keeping: [PodState] = snapshot.pods.filter { other in
             guard other.node == nil, other.priority >= entry.priority else { return false }
             if case .foreignScheduler = other.schedulingPhase { return true }
+            if isOrdinary(other.key) { return true }
             if other.standIn?.cause == .newNodes {
                 return entry.group == nil || other.standIn?.workload.gang != entry.group
             }
@@ -208,7 +213,9 @@ extension Auditor {
                 held.isDisjoint(with: entry.pods),
                 entry.pods.allSatisfy({
                     leader.pod($0).map { $0.state.node == nil && $0.mayReserve && !$0.isPinnedByUs } ?? false
-                }), !Self.needsKeptCapacity(entry, in: decided.snapshot)
+                }),
+                !Self.needsKeptCapacity(
+                    entry, in: decided.snapshot, isOrdinary: { leader.pod($0)?.mayReserve == false })
             else { continue }
             doubts.append("\(entry.name) is first and waits past its bound without a reservation")
         }
