@@ -161,6 +161,22 @@ struct MachineUse {
         }
     }
 
+    /// Like `hasFilledGap`, after a swap: the order's pods run on the machine of a pod that has started on a later one,
+    /// which was bought for other work.
+    private func hasSwappedWithGapFiller(_ order: Order, _ world: ChaosWorld) -> Bool {
+        func running(on machine: SimulatedCloud.Instance) -> Set<PodKey> {
+            Set(world.store.workPods(on: NodeName(machine.id.rawValue)).map(\.key))
+        }
+        let fillers: [PodKey] = world.cloud.living.flatMap { machine -> Set<PodKey> in
+            guard let later = self.orders[machine.token], later.millis > order.millis else { return [] }
+            return running(on: machine).isDisjoint(with: later.pods) ? [] : running(on: machine).subtracting(later.pods)
+        }
+        return world.cloud.living.contains { machine in
+            !running(on: machine).isDisjoint(with: order.pods)
+                && self.buyers(of: machine, world).contains { fillers.contains($0.key) }
+        }
+    }
+
     /// Whether a machine of the order's gang has gone to pods that Berth could not keep off.
     private func hasLostMachine(_ order: Order, _ world: ChaosWorld) -> Bool {
         let gangs: Set<PodGroupKey> = Set(order.pods.compactMap { world.store.pods[$0]?.state.group })
@@ -248,7 +264,7 @@ struct MachineUse {
         guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded,
             !hasLaterWork, !Self.hasFilledGap(order, world), !Self.hasReplacedLostPlacement(order, world),
             !self.hasRecoveryOrDenial(order, world), !self.hasMissedLabel(order, world),
-            !self.hasMissedShare(order, world),
+            !self.hasMissedShare(order, world), !self.hasSwappedWithGapFiller(order, world),
             !self.hasLostMachine(order, world), !self.hasOtherMachines(order, token: machine.token, world)
         else { return nil }
         let fate: String = order.pods.allSatisfy { self.startMillis[$0] != nil } ? "had other nodes" : "did not start"
