@@ -260,7 +260,7 @@ struct MachineUse {
             $0.state.usesDevices && !order.knownPods.contains($0.key)
         }
         let hasOutlivedNotice: Bool = order.pods.compactMap { world.store.pods[$0]?.state.node }
-            .contains(where: world.auditor.noticedNodes.contains)
+            .contains(where: world.auditor.noticedNodes.union(order.noticedNodes).contains)
         guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded,
             !hasLaterWork, !Self.hasFilledGap(order, world), !Self.hasReplacedLostPlacement(order, world),
             !self.hasRecoveryOrDenial(order, world), !self.hasMissedLabel(order, world),
