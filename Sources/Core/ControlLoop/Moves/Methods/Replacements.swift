@@ -254,7 +254,12 @@ struct Replacements: Sendable {
             guard waiting.allSatisfy({ [.nodeAffinityMismatch, .untoleratedTaint].contains($0.reason) }) else {
                 return true
             }
-            return Set(self.view.stayingPods(waiting.map(\.pod)).map(PodDemand.init)).map(\.podAlone).contains { pod in
+            // No plan has the pods of other schedulers.
+            let others: [PodKey] = self.view.pods.values.compactMap { pod in
+                if case .foreignScheduler = pod.state.schedulingPhase { pod.state.key } else { nil }
+            }
+            let rivals: [PodState] = self.view.stayingPods(waiting.map(\.pod) + others)
+            return Set(rivals.map(PodDemand.init)).map(\.podAlone).contains { pod in
                 self.view.templates.pools.labeled(for: [[pod]]).contains { $0.offerings.contains { $0.runs(pod) } }
             }
         }()
