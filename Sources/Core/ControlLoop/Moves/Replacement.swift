@@ -1,3 +1,4 @@
+import CapacityPlanner
 import SchedulingModel
 
 /// A node whose pods move to new nodes, until its machine is deleted or its taint is removed.
@@ -60,7 +61,9 @@ struct Replacement: Hashable {
         }
         let isReady: Bool = isRecent && pods.allSatisfy(hasPlace) && holds.areDestinationsOpen(of: pods, view)
         // A gang that has begun to leave needs no new nodes for that.
-        guard isReady || !self.hasNewNodes || Set(pods.compactMap(view.gangs.gang)).contains(where: view.isBelowMinimum)
+        guard
+            isReady || !self.hasNewNodes && !view.hasRivalForMachine()
+                || Set(pods.compactMap(view.gangs.gang)).contains(where: view.isBelowMinimum)
         else { return .hasFailed }
         self.hasBegun = true
         return .evicts(eviction)
@@ -86,6 +89,21 @@ struct Replacement: Hashable {
             return places.count == pods.count ? places : []
         }
         return []
+    }
+}
+
+extension ClusterView {
+    /// Whether a waiting pod of any scheduler would fit on a new machine.
+    ///
+    /// - Parameter starting: The pods that a plan has given a node.
+    func hasRivalForMachine(besides starting: Set<PodKey> = []) -> Bool {
+        let waiting: [ObservedPod] = self.pods.values.filter { pod in
+            if case .invalid = pod.state.schedulingPhase { return false }
+            return self.place(of: pod) == nil && !self.isLeaving(pod) && !starting.contains(pod.state.key)
+        }
+        return Set(waiting.map { PodDemand($0.state) }).map(\.podAlone).contains { pod in
+            self.templates.pools.labeled(for: [[pod]]).contains { $0.offerings.contains { $0.runs(pod) } }
+        }
     }
 }
 

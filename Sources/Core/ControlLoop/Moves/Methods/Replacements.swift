@@ -248,21 +248,7 @@ struct Replacements: Sendable {
         var kept: Trial?
         var hasUsedIdleNode: Bool = false
         lazy var anchors: Set<PodKey> = self.view.anchors
-        /// Whether a waiting pod could run on a new machine, judged only by selectors and taints.
-        lazy var hasRivalForMachine: Bool = {
-            let waiting: [PendingPod] = self.plan.pending.filter(\.reason.isForLackOfNodes)
-            guard waiting.allSatisfy({ [.nodeAffinityMismatch, .untoleratedTaint].contains($0.reason) }) else {
-                return true
-            }
-            // No plan has the pods of other schedulers.
-            let others: [PodKey] = self.view.pods.values.compactMap { pod in
-                if case .foreignScheduler = pod.state.schedulingPhase { pod.state.key } else { nil }
-            }
-            let rivals: [PodState] = self.view.stayingPods(waiting.map(\.pod) + others)
-            return Set(rivals.map(PodDemand.init)).map(\.podAlone).contains { pod in
-                self.view.templates.pools.labeled(for: [[pod]]).contains { $0.offerings.contains { $0.runs(pod) } }
-            }
-        }()
+        lazy var hasRivalForMachine: Bool = self.view.hasRivalForMachine(besides: Set(self.plan.assignments.map(\.pod)))
 
         /// If no offer pays beside the nodes that stay, widens the workload to all its nodes, for the offers of other zones.
         func offers(
