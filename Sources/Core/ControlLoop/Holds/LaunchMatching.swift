@@ -34,8 +34,8 @@ struct LaunchMatching {
     /// The pods without a place. The next is last.
     private var unmatched: [StandIn.Workload: [PlannedWork.Kind: [PodState]]] = [:]
     private var matched: [NodeName: Counts] = [:]
-    /// The gangs that have lost machines to other work, and can get new ones.
-    private var incomplete: Set<StandIn.Workload> = []
+    /// For each gang that has lost machines to other work: whether it can get new ones for all of them.
+    private var canRecover: [StandIn.Workload: Bool] = [:]
     /// By pool: how many new machines those gangs need.
     private var lostCounts: [String: Int] = [:]
     private let earlyNodes: [String: [NodeName]]
@@ -75,7 +75,7 @@ struct LaunchMatching {
 
     /// Whether pods of the workload need devices, and have no place, or need a machine in place of a lost one.
     func lacksPlaces(for workload: StandIn.Workload) -> Bool {
-        self.incomplete.contains(workload)
+        self.canRecover[workload] == true
             || self.unmatched[workload]?.contains { $0.key.thousandths > 0 && !$0.value.isEmpty } ?? false
     }
 
@@ -149,11 +149,10 @@ struct LaunchMatching {
     private mutating func noteIncompleteGangs(in lost: [PlannedWork], of claim: LaunchClaim) {
         let gangs: [[StandIn.Workload]] = lost.map { $0.podCounts.keys.map(\.workload).filter { $0.gang != nil } }
         let count: Int = gangs.count { !$0.isEmpty }
-        guard count > 0, self.buyableCount(like: claim) >= self.lostCounts[claim.pool, default: 0] + count else {
-            return
-        }
-        self.lostCounts[claim.pool, default: 0] += count
-        self.incomplete.formUnion(gangs.joined())
+        guard count > 0 else { return }
+        let hasRoom: Bool = self.buyableCount(like: claim) >= self.lostCounts[claim.pool, default: 0] + count
+        if hasRoom { self.lostCounts[claim.pool, default: 0] += count }
+        for gang in gangs.joined() { self.canRecover[gang] = hasRoom && self.canRecover[gang] != false }
     }
 
     /// The claims of earlier releases name only a gang. Its members are then spread evenly.
