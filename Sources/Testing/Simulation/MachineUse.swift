@@ -162,13 +162,15 @@ struct MachineUse {
     }
 
     /// Like `hasFilledGap`, after a swap: the order's pods run on the machine of a pod that has started on a later one,
-    /// which was bought for other work.
+    /// which was bought for other work after the cloud had refused a launch.
     private func hasSwappedWithGapFiller(_ order: Order, _ world: ChaosWorld) -> Bool {
         func running(on machine: SimulatedCloud.Instance) -> Set<PodKey> {
             Set(world.store.workPods(on: NodeName(machine.id.rawValue)).map(\.key))
         }
         let fillers: [PodKey] = world.cloud.living.flatMap { machine -> Set<PodKey> in
-            guard let later = self.orders[machine.token], later.millis > order.millis else { return [] }
+            guard let later = self.orders[machine.token],
+                world.auditor.refusals.refusedMillis.values.contains(where: { $0 > order.millis && $0 < later.millis })
+            else { return [] }
             return running(on: machine).isDisjoint(with: later.pods) ? [] : running(on: machine).subtracting(later.pods)
         }
         return world.cloud.living.contains { machine in
