@@ -378,6 +378,7 @@ struct ScriptedCluster: LoopWorld {
     }
 
     mutating func perform(dryRun action: Action) {
+        guard !self.failsAsUnreachable(action) else { return }
         if case .read(let target) = action.kind {
             let pod: ObservedPod? = self.pods[target.key]
             if pod == nil { self.note("read \(target.key.name): gone") }
@@ -388,14 +389,18 @@ struct ScriptedCluster: LoopWorld {
         self.events.append(.finished(action.id, isRefused ? .rejected("a policy forbids it") : .succeeded))
     }
 
+    private mutating func failsAsUnreachable(_ action: Action) -> Bool {
+        guard self.unreachablePods.contains(action.target.key) else { return false }
+        self.note("a call about \(action.target.key.name) fails")
+        self.events.append(.finished(action.id, .unavailable))
+        return true
+    }
+
     private mutating func note(_ text: String) { self.transcript.append("\(self.now / 1000)s \(text)") }
 
     mutating func perform(_ action: Action) {
         guard var pod = self.pods[action.target.key] else { return self.events.append(.finished(action.id, .notFound)) }
-        if self.unreachablePods.contains(pod.state.key) {
-            self.note("a call about \(pod.state.key.name) fails")
-            return self.events.append(.finished(action.id, .unavailable))
-        }
+        guard !self.failsAsUnreachable(action) else { return }
         if case .evict = action.kind, self.guarded.contains(pod.state.key) { return self.perform(dryRun: action) }
         self.events.append(.finished(action.id, .succeeded))
         switch action.kind {

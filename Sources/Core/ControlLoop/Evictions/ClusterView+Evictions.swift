@@ -32,7 +32,9 @@ extension ClusterView {
     func cause(of reason: EvictionReason) -> EvictionCause {
         switch reason {
         case .interrupted(let node), .gangMoves(_, let node):
-            self.interrupted.notices[node].map { self.cause(of: $0, on: node) } ?? .reclaimedNode
+            // After a lifted notice the node stays, so nothing ends its pods in any case.
+            self.interrupted.notices[node].map { self.cause(of: $0, on: node) }
+                ?? (self.nodes[node] == nil ? .reclaimedNode : .retiredNode)
         case .preempted: .preemption
         case .overran: .lateBorrower
         case .aboveGuarantee: .guarantee
