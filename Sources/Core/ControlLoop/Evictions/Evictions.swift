@@ -9,7 +9,8 @@ import SchedulingModel
 /// 4. A job that is moved gets a checkpoint notice, and a service that a take-back would stop gets an hour's warning.
 ///    The dry runs are repeated after it.
 /// 5. If a service must stay up, a replica that stays is read from the API server, because the watch may lag. The protections
-///    are checked once more, and all calls are made at once.
+///    are checked once more, and all calls are made at once. A member that still waits for an earlier eviction goes too, if its
+///    gang cannot go on.
 /// 6. If a call fails after other members have gone, it is repeated, so that no half of a gang is left.
 ///
 /// Pods of a node that the cloud takes skip these steps. A blind leader makes no call, and a paused one
@@ -197,8 +198,22 @@ struct Evictions: Sendable {
                 eviction.confirmed)
             for key in eviction.reads { eviction.dryRuns[key] = RetryState() }
         }
-        self.prepared[number] = eviction.dryRuns.isEmpty ? nil : eviction
-        return eviction.dryRuns.isEmpty ? self.call(eviction.pods, view) : []
+        self.prepared[number] = eviction
+        return eviction.dryRuns.isEmpty ? self.finish(number, eviction.pods, view) : []
+    }
+
+    /// Makes the calls, also for the members that would be left behind if an earlier eviction were dropped. Those of later
+    /// evictions have had no dry run with these pods.
+    private mutating func finish(_ number: Int, _ pods: Eviction, _ view: ClusterView) -> [Step] {
+        self.prepared[number] = nil
+        let waiting: Eviction = Eviction(self.prepared.values.flatMap(\.pods)) { $1 }
+        let stranded: Eviction = view.members(in: waiting, strandedBy: pods).filter {
+            self.numberByPod[$0.key] ?? number < number
+        }
+        let all: Eviction = pods.merging(stranded) { $1 }
+        guard !stranded.isEmpty, Self.isStillAllowed(all, view) else { return self.call(pods, view) }
+        for key in stranded.keys { self.forget(key) }
+        return self.call(all, view)
     }
 
     mutating func requestDryRuns(_ pods: PodTable, _ outbox: inout Outbox, _ now: Instant) {
@@ -447,6 +462,24 @@ extension ClusterView {
             all[member.key] = reason
         }
         return all
+    }
+
+    /// The pods of `others` whose gang lacks its minimum after the eviction, even if they stay. Each gets the reason of its
+    /// gang's eviction.
+    fileprivate func members(in others: Eviction, strandedBy eviction: Eviction) -> Eviction {
+        var stranded: Eviction = [:]
+        var gangs: Set<PodGroupKey> = []
+        for (key, reason) in eviction.sorted(by: { $0.key < $1.key }) where !others.isEmpty && !reason.isOfStuckPod {
+            guard let pod = self.pods[key]?.state, let gang = self.gangs.gang(of: pod), gangs.insert(gang).inserted
+            else { continue }
+            let members: Eviction = self.extend([key: reason], byGangMembersIn: others).filter { $0.key != key }
+            guard !members.isEmpty, !self.gangRuns(of: pod, keeping: members) else { continue }
+            for member in members.keys
+            where self.pods[member]?.state.group.flatMap({ self.groups[$0] })?.isEvictedSingly == false {
+                stranded[member] = reason
+            }
+        }
+        return stranded
     }
 
     /// Whether the pod's gang is known to have its minimum if these members stay after all.
