@@ -1,4 +1,5 @@
 import ControlLoop
+import SchedulingModel
 import Testing
 
 @testable import Simulation
@@ -18,6 +19,29 @@ struct MachineUseTests {
         world.count(fault)
         world.endMachine(try #require(world.cloud.living.first).id)
         #expect(isExcused ? world.auditor.finding == nil : world.auditor.finding?.hasPrefix("no pod has used") == true)
+    }
+
+    @Test("a cancelled repair explains the machine of a member that must stay in its gang's rack")
+    func cancelledRepair() throws {
+        var world = ChaosWorld(calmWith: .cloud, breaking: nil)
+        world.health.repairs = true
+        world.replicas[0].isAlive = false
+        world.restart(0)
+        world.leaseHolder = nil
+        world.elect()
+        world.hardware[NodeName("n0")] = Hardware(devices: 8)
+        world.heal(NodeName("n0"))
+        world.add("gang", members: 1) { $0.requiredLevel = 0 }
+        world.pass(seconds: 30)
+        world.breakHardware(of: NodeName("n0"), forMillis: 250_000)
+        world.pass(seconds: 150)
+        world.workloads[0].podCount = 2
+        world.reconcile(0)
+        world.pass(seconds: 80)
+        #expect(world.cloud.living.count == 2)
+        world.pass(seconds: 600)
+        #expect(world.cloud.living.isEmpty)
+        #expect(world.auditor.finding == nil)
     }
 
     @Test("the auditor forgets a refusal once Berth has repeated the launch")

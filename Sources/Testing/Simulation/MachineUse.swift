@@ -134,11 +134,26 @@ struct MachineUse {
         }
     }
 
+    /// Whether the order's pods wait for room in their gang's rack, which the gang would have left had its node not recovered.
+    private func hasStayedInRack(_ order: Order, _ world: ChaosWorld) -> Bool {
+        let pods: [PodState] = order.pods.compactMap { world.store.pods[$0]?.state }
+        let members: [PodState] = self.recoveredNodes(since: order).flatMap(world.store.workPods).map(\.state)
+        return !pods.isEmpty
+            && pods.allSatisfy { pod in
+                pod.node == nil && members.contains { $0.group == pod.group }
+                    && world.workloads.contains { $0.owns(pod.key) && $0.requiredLevel != nil }
+            }
+    }
+
+    private func recoveredNodes(since order: Order) -> Set<NodeName> {
+        order.noticedNodes.filter { self.recoveryMillis[$0] ?? .min >= order.millis }
+    }
+
     /// Whether no pod of the order may start, because they may not borrow and lack a share that a repair would have
     /// freed, had its node not recovered.
     private func hasMissedShare(_ order: Order, _ world: ChaosWorld) -> Bool {
         let pods: [PodState] = order.pods.compactMap { world.store.pods[$0]?.state }
-        let recovered: Set<NodeName> = order.noticedNodes.filter { self.recoveryMillis[$0] ?? .min >= order.millis }
+        let recovered: Set<NodeName> = self.recoveredNodes(since: order)
         guard !pods.isEmpty, !recovered.isEmpty, case var shares = world.teamShares,
             pods.allSatisfy({ $0.node == nil && $0.isFirm(among: shares.holders + pods, shares.budgets) }),
             pods[0].group != nil ? shares.borrowsEverywhere(pods) : pods.allSatisfy({ shares.borrowsEverywhere([$0]) })
@@ -266,7 +281,8 @@ struct MachineUse {
         guard !(keepsNodes && order.pods.isEmpty), !hadFault, !hasOutlivedNotice, !hasWorkEnded,
             !hasLaterWork, !Self.hasFilledGap(order, world), !Self.hasReplacedLostPlacement(order, world),
             !self.hasRecoveryOrDenial(order, world), !self.hasMissedLabel(order, world),
-            !self.hasMissedShare(order, world), !self.hasSwappedWithGapFiller(order, world),
+            !self.hasMissedShare(order, world), !self.hasStayedInRack(order, world),
+            !self.hasSwappedWithGapFiller(order, world),
             !self.hasLostMachine(order, world), !self.hasOtherMachines(order, token: machine.token, world)
         else { return nil }
         let fate: String = order.pods.allSatisfy { self.startMillis[$0] != nil } ? "had other nodes" : "did not start"
