@@ -265,6 +265,23 @@ struct LostMachineTests {
         #expect(world.briefs.contains { $0.hasSuffix("launched [new expected]") })
     }
 
+    @Test("a machine that is lost after a failed deletion gets a replacement in a leader's first minute too")
+    func lostAfterFailedDeletionOfNewLeader() throws {
+        let claim = LaunchClaim(
+            token: "old-1", pool: "gpus", offering: CapacityWorld.spot, count: 1, sinceMillis: 999_990_000,
+            phase: .launched, machines: [.init(id: MachineID("m1"), phase: .leaving)], version: 5)
+        var world = CapacityWorld(
+            nodes: [Self.tainted(CapacityWorld.node("m1"))], pods: [], pool: Self.groupPool, claims: [claim],
+            machines: [Self.listed("m1", token: "old-1")])
+        world.pass(5000)
+        world.answer(try #require(world.asked.first { $0.kind.brief == "delete m1" }), .unavailable)
+        world.apply(.nodeRemoved(NodeName("m1")))
+        world.pass(2000)
+        world.answer(try #require(world.asked.first { $0.kind.brief == "delete m1" }), .succeeded)
+        world.answerList([Self.listed("new")])
+        #expect(world.briefs.contains { $0.hasSuffix("launched [new expected]") })
+    }
+
     @Test("no replacement is expected for a machine whose node existed when it was deleted")
     func scaledDown() {
         var world = Self.deletingIdleMachine()

@@ -48,6 +48,8 @@ struct Launch: Equatable {
     var closedFirst: Set<MachineID> = []
     /// Until when a deletion whose reply was lost may still take effect.
     var deletionDoubtedUntil = Instant.min
+    /// The same for this process's own deletions. After a restart, those of the earlier leader are in doubt too.
+    var ownDeletionDoubtedUntil: Instant = .min
     /// Whether the interruption notices for the claim's known end have been issued.
     var isEndAnnounced = false
     /// The pool's machines that Berth did not buy, according to the newest list that contained all machines of this

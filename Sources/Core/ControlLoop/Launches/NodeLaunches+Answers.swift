@@ -195,9 +195,12 @@ extension NodeLaunches {
             self.endCall(token, failed: false, &outbox, now)
             outbox.requestCycle()
         case .recorded, .launched, .refused, .underWay, .machines, .conflict, .rejected, .unavailable, .unknown:
-            if result == .unknown { self.table[token]?.deletionDoubtedUntil = now + self.configuration.doubtMillis }
+            if result == .unknown {
+                self.table[token]?.deletionDoubtedUntil = now + self.configuration.doubtMillis
+                self.table[token]?.ownDeletionDoubtedUntil = now + self.configuration.doubtMillis
+            }
             // The cloud may still take the machines before the next call.
-            if result == .unavailable, self.table[token]?.deletionDoubtedUntil ?? .min <= now {
+            if result == .unavailable, self.table[token]?.ownDeletionDoubtedUntil ?? .min <= now {
                 self.table[token]?.closedFirst.subtract(machines)
             }
             self.endCall(token, failed: true, &outbox, now)
