@@ -308,6 +308,26 @@ struct LaunchTests {
         #expect(world.briefs.contains("forget t-1"))
     }
 
+    @Test(
+        "the room that a partial launch leaves is used once its claim says so, or after a minute",
+        arguments: [true, false])
+    func partialUnwritten(isWritten: Bool) throws {
+        var world = Self.world()
+        world.write()
+        world.launch(.launched([MachineID("m1")]))
+        let old = try #require(world.asked.first { $0.kind.brief.hasPrefix("record t-1") })
+        world.asked.removeAll { $0.id == old.id }
+        world.write()
+        #expect(!world.briefs.contains { $0.hasPrefix("launch t-2") })
+        if isWritten {
+            world.asked.append(old)
+            world.write()
+        } else {
+            world.pass(60_000)
+        }
+        #expect(world.briefs.contains { $0.hasPrefix("launch t-2") })
+    }
+
     @Test("machines that never join are deleted after the delay, and their offering gets a back-off")
     func neverJoins() {
         var world = Self.world()

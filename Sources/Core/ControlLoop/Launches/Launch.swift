@@ -87,6 +87,13 @@ struct Launch: Equatable {
     /// The machines that count against the pool's limits: those that exist, or may still appear.
     var orderedCount: Int { max(self.claim.machines.count, self.isSettled ? 0 : self.claim.count) }
 
+    /// Whether the launch has just come short, and its stored claim still asks for all machines. A new leader would order
+    /// the rest, so another launch that took their room would exceed a limit.
+    func hasUnwrittenShortfall(_ now: Instant, _ doubtMillis: Int64) -> Bool {
+        self.written?.phase == .launching && self.orderedCount < self.claim.count
+            && self.machineSeen.values.contains { now < $0 + doubtMillis }
+    }
+
     /// Nil while the launch allows several offerings.
     var onlyOffering: NodeOffering.ID? { self.claim.range == nil ? self.claim.offeringID : nil }
 

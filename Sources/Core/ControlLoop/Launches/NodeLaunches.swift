@@ -355,7 +355,10 @@ struct NodeLaunches: Sendable {
             launch.wasAsked = true
             launch.call.begin(outbox.ask(.record(launch.claim), now))
         } else if launch.claim.phase == .launching {
-            if launch.isWanted != nil {
+            let doubtMillis: Int64 = self.configuration.doubtMillis
+            if launch.isWanted != nil,
+                !isNew || !self.busy.contains(where: { $0.hasUnwrittenShortfall(now, doubtMillis) })
+            {
                 launch.tries += 1
                 launch.call.begin(outbox.ask(.launch(launch.claim), now))
             }
