@@ -282,6 +282,24 @@ struct LostMachineTests {
         #expect(world.briefs.contains { $0.hasSuffix("launched [new expected]") })
     }
 
+    @Test("a stranger's machine is not taken for the replacement of one that an earlier leader has deleted")
+    func deletedByEarlierLeader() throws {
+        var claim = LaunchClaim(
+            token: "old-1", pool: "gpus", offering: CapacityWorld.spot, count: 1, sinceMillis: 999_990_000,
+            phase: .launched, machines: [.init(id: MachineID("m1"), phase: .leaving)], version: 5)
+        claim.unrelatedMachines = []
+        var world = CapacityWorld(
+            nodes: [Self.tainted(CapacityWorld.node("m1"))], pods: [], pool: Self.groupPool, claims: [claim],
+            machines: [Self.listed("other")])
+        world.pass(5000)
+        world.answer(try #require(world.asked.first { $0.kind.brief == "delete m1" }), .unavailable)
+        world.apply(.nodeRemoved(NodeName("m1")))
+        world.pass(2000)
+        world.answer(try #require(world.asked.first { $0.kind.brief == "delete m1" }), .succeeded)
+        world.answerList([Self.listed("other")])
+        #expect(world.briefs == ["forget old-1"])
+    }
+
     @Test("no replacement is expected for a machine whose node existed when it was deleted")
     func scaledDown() {
         var world = Self.deletingIdleMachine()

@@ -68,6 +68,11 @@ struct Launch: Equatable {
         if self.isOrdered { self.uncertainUntil = max(self.uncertainUntil, now) }
     }
 
+    /// Whether a deletion without a reply may have taken effect. An earlier leader's has not, if a list has shown all machines.
+    func mayBeDeleted(_ now: Instant) -> Bool {
+        now < (self.unrelatedMachines == nil ? self.deletionDoubtedUntil : self.ownDeletionDoubtedUntil)
+    }
+
     var isDirty: Bool { self.written.map { !$0.says(theSameAs: self.claim) } ?? true }
     /// Whether the launch has no machines and none can still appear.
     var isOver: Bool { self.isSettled && self.claim.machines.isEmpty && !self.awaitsSuccessors }

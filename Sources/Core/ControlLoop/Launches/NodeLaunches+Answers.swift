@@ -200,7 +200,7 @@ extension NodeLaunches {
                 self.table[token]?.ownDeletionDoubtedUntil = now + self.configuration.doubtMillis
             }
             // The cloud may still take the machines before the next call.
-            if result == .unavailable, self.table[token]?.ownDeletionDoubtedUntil ?? .min <= now {
+            if result == .unavailable, self.table[token]?.mayBeDeleted(now) == false {
                 self.table[token]?.closedFirst.subtract(machines)
             }
             self.endCall(token, failed: true, &outbox, now)
