@@ -293,7 +293,10 @@ struct PlanningCycle {
         summary.acceleratorsAllocatable = after.allocatable
         summary.acceleratorsAllocatedBefore = before.allocated
         summary.acceleratorsAllocatedAfter = after.allocated
-        summary.fragmentedAccelerators = self.state.fragmentedDevices()
+        // The figure compiles the shape of every running workload, and only reports show it.
+        if self.configuration.detail == .reasons, self.configuration.trial == nil {
+            summary.fragmentedAccelerators = self.state.fragmentedDevices()
+        }
         summary.placedPods = self.placedPods.count
         summary.searchLimitReached = self.state.searchLimitReached || self.preemptionLimitReached
         summary.fixLimitReached = self.explainer.fixLimitReached
