@@ -72,17 +72,24 @@ struct AnalysisPaceTests {
         #expect(loop.nextAnalysisMillis == 2000)
     }
 
-    @Test("ends with an interruption notice, and does not return for 15 s")
+    @Test("ends with an interruption notice, and does not return before the replacement is bought")
     func interruption() {
         var world: CapacityWorld = CapacityWorld.bought(1, pods: [ConsolidationTests.pod("a", on: "m1")])
+        func isPaused(afterMillis millis: Int64) -> Bool {
+            var loop: ControlLoop = world.loop
+            loop.requestAnalysis()
+            loop.noteAnalysis(took: .seconds(1), untilMillis: world.now + millis)
+            return loop.nextAnalysisMillis != .min
+        }
         world.loop.noteAnalysis(took: .seconds(1), untilMillis: world.now)
         let end: Int64 = world.loop.configuration.epochMillis + 120_000
-        let notice: InterruptionNotice = InterruptionNotice(machine: MachineID("m1"), atMillis: end)
-        _ = world.loop.step([.noticed(notice)], atMillis: world.now)
-        world.loop.requestAnalysis()
-        world.loop.noteAnalysis(took: .seconds(1), untilMillis: world.now + 14_999)
-        #expect(world.loop.nextAnalysisMillis == .min)
-        world.loop.noteAnalysis(took: .seconds(1), untilMillis: world.now + 15_000)
-        #expect(world.loop.nextAnalysisMillis == world.now + 20_000)
+        world.holdsAnalyses = true
+        world.apply(.noticed(InterruptionNotice(machine: MachineID("m1"), atMillis: end)))
+        #expect(!isPaused(afterMillis: 17_000))
+        world.holdsAnalyses = false
+        world.apply(.tick)
+        #expect(world.loop.published?.newNodes.count == 1 && !isPaused(afterMillis: 17_000))
+        world.apply(.nodeRemoved(NodeName("m1")))
+        #expect(!isPaused(afterMillis: 14_999) && isPaused(afterMillis: 15_000))
     }
 }

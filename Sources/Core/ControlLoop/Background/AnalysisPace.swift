@@ -5,20 +5,29 @@ struct AnalysisPace: Sendable {
     /// Analyses that nothing waits for take a hundredth of the time, but run at least every 30 s.
     private(set) var longPauseEnd: Instant = .min
     private var hurryEnd: Instant = .min
+    /// When the hurry began. Nil once an analysis that began later has left no purchase open.
+    private var undecidedSince: Instant?
 
     private static let hurryMillis: Int64 = 15_000
 
     /// Begins the pauses after an analysis.
     mutating func took(_ time: Duration, until end: Instant) {
-        guard end >= self.hurryEnd else { return }
+        guard end >= self.hurryEnd, self.undecidedSince == nil else { return }
         func millis(_ pause: Duration) -> Int64 { Int64(pause / .milliseconds(1)) }
         self.pauseEnd = end + millis(min(time * 30, max(.seconds(1), time * 5)))
         self.longPauseEnd = max(self.pauseEnd, end + millis(min(time * 100, .seconds(30))))
     }
 
-    /// Lets analyses run without pauses for a while, so that an interrupted node's replacement is bought in time.
+    /// Lets analyses run without pauses, so that an interrupted node's replacement is bought in time. That lasts for
+    /// `hurryMillis`, and until `noteDecidedPurchases`.
     mutating func hurry(_ now: Instant) {
         (self.pauseEnd, self.longPauseEnd, self.hurryEnd) = (.min, .min, now + Self.hurryMillis)
+        self.undecidedSince = now
+    }
+
+    /// Notes that an analysis that began at `start` has left no purchase to a later one.
+    mutating func noteDecidedPurchases(asOf start: Instant) {
+        if start >= self.undecidedSince ?? .max { self.undecidedSince = nil }
     }
 
     mutating func endLongPause() { self.longPauseEnd = self.pauseEnd }

@@ -10,6 +10,9 @@ extension ControlLoop {
             planned.purchases, unserved: self.launches.certainlyUnserved(planned.unserved))
         let capacity: CapacityDecision =
             analysis.survey.map { self.act(on: $0, besides: admitted, now) } ?? CapacityDecision()
+        if !self.hasOpenPurchase(planned, carriedOut: capacity) {
+            self.analysisPace.noteDecidedPurchases(asOf: analysis.time)
+        }
         let restarted: [PodGroupKey: Int64] = self.kept.decided.restartedGangs
         let view: ClusterView = self.view
         self.spreadWaits.note(capacity.tokens, view)
@@ -42,6 +45,13 @@ extension ControlLoop {
             self.outbox.requestCycle()
         }
         self.impairedGangs.keep(analysis.impairedGangs, asOf: analysis.time)
+    }
+
+    /// Whether a purchase needs another analysis: its pods are still being gathered, it was stale, or the cloud may yet
+    /// refuse the replacement of an interrupted node.
+    private func hasOpenPurchase(_ planned: PurchasePlan, carriedOut capacity: CapacityDecision) -> Bool {
+        self.purchasing.times.batchEnd != nil || planned.purchases != capacity.purchases?.purchases ?? []
+            || !self.interrupted.notices.isEmpty && self.launches.busy.contains { $0.claim.phase == .launching }
     }
 
     /// Carries out the parts of a survey that still hold. If any part is stale, requests another cycle.
