@@ -185,6 +185,50 @@ struct CleanupRunTests {
         #expect(try await self.read(.pod("default", "model"), "metadata", "annotations", mark) == "true")
     }
 
+    private func nodeClaim(_ name: String, annotations: String, node: String? = nil) async throws -> ResourcePath {
+        var path = ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodeclaims")
+        let metadata = "{name: \(name), labels: {karpenter.sh/nodepool: gpu}, annotations: {\(annotations)}}"
+        try await self.client.create(
+            Self.tree("{apiVersion: karpenter.sh/v1, kind: NodeClaim, metadata: \(metadata), spec: {}}"), in: path)
+        path.name = name
+        if let node {
+            try await self.client.patch(path.subresource("status"), .merge, ["status": ["nodeName": .string(node)]])
+        }
+        return path
+    }
+
+    private static let marks = "berth.dev/owns-disruption: 'true', karpenter.sh/do-not-disrupt: 'true'"
+
+    @Test("a machine that is still starting loses Berth's protection, and keeps a user's")
+    func startingMachine() async throws {
+        let ours = try await self.nodeClaim("ours", annotations: "\(Self.marks), a: b")
+        let users = try await self.nodeClaim("users", annotations: "karpenter.sh/do-not-disrupt: 'true'")
+        #expect(try await self.run().standardOutput == "nodeclaim ours: removed karpenter.sh/do-not-disrupt\n")
+        #expect(try await self.read(ours, "metadata", "annotations") == ["a": "b"])
+        #expect(try await self.read(users, "metadata", "annotations") == ["karpenter.sh/do-not-disrupt": "true"])
+    }
+
+    @Test(
+        "a job loses its protection for a notice, unless that replaces the protection of a node on demand",
+        arguments: [("spot", true, false), ("on-demand", true, true), ("on-demand", false, false)])
+    func protectionForNotice(terms: String, hasClaim: Bool, stays: Bool) async throws {
+        let labels = "berth.dev/pool: p, karpenter.sh/nodepool: gpu, karpenter.sh/capacity-type: \(terms)"
+        try await self.create("{metadata: {name: n1, labels: {\(labels)}, annotations: {\(Self.marks)}}}", in: "nodes")
+        if hasClaim { _ = try await self.nodeClaim("c", annotations: Self.marks, node: "n1") }
+        try await self.create(
+            """
+            {metadata: {name: a, annotations: {\(Self.marks)}}, spec: {nodeName: n1,
+             containers: [{name: c, image: i, resources: {limits: {nvidia.com/gpu: '1'}}}]}}
+            """, in: "pods")
+        for _ in 1...2 {
+            #expect(try await self.run().status == .success)
+            let mark = "karpenter.sh/do-not-disrupt"
+            #expect(
+                try await self.read(.pod("default", "a"), "metadata", "annotations", mark) == (stays ? "true" : nil))
+            #expect(try await self.read(.node("n1"), "metadata", "annotations", mark) == (hasClaim ? nil : "true"))
+        }
+    }
+
     @Test("a dry run writes nothing, and names the changes, the pods that need Berth and the bought machines")
     func dryRun() async throws {
         try await self.taintedNode()

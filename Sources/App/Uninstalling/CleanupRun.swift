@@ -40,7 +40,7 @@ package struct CleanupRun: Sendable {
                         + "changed; uninstall it, or make it a dry run"
                 ])
         }
-        let nodes = try await client.list(.nodes).objects.sorted { $0.key < $1.key }
+        var nodes = try await client.list(.nodes).objects.sorted { $0.key < $1.key }
         let pods = try await client.list(.pods).objects.sorted { $0.key < $1.key }
         let jobs: [ManifestObject] = try await Self.jobs(client)
         var busy = Set(pods.compactMap(\.nodeOfGPUWork))
@@ -49,16 +49,29 @@ package struct CleanupRun: Sendable {
         ).objects.sorted { $0.key < $1.key }
 
         let kept: Set<String> = busy.intersection(nodes.filter(\.isProtectedByUs).map(\.key.name))
-        var (nodeClaims, warnings): ([ManifestObject], [String]) = ([], [])
+        var (nodeClaims, isUninstalled, warnings): ([ManifestObject], Bool, [String]) = ([], false, [])
         do throws(KubernetesError) {
-            if !kept.isEmpty { nodeClaims = try await self.nodeClaimsAfterUninstall(leases, client) }
+            nodeClaims = try await Self.nodeClaims(client)
+            if !kept.isEmpty, !nodeClaims.isEmpty { isUninstalled = try await self.isUninstalled(leases, client) }
         } catch {
-            warnings.append("warning: cannot tell whether Karpenter may take over the busy nodes: \(error)")
+            if !kept.isEmpty || !claims.isEmpty {
+                warnings.append("warning: cannot tell whether Karpenter may take over Berth's machines: \(error)")
+            }
         }
-        let protection: PodProtection = PodProtection(for: kept, pods: pods, nodeClaims: nodeClaims)
+        let protection: PodProtection = PodProtection(
+            for: kept, pods: pods, nodeClaims: isUninstalled ? nodeClaims : [])
         var results = await self.perform(protection.pods.map(CleanupStep.init(protecting:)), busy, client)
         let exposed: [String] = zip(protection.pods, results).compactMap { $1.error == nil ? nil : $0.nodeOfWork }
         busy.subtract(protection.nodes.subtracting(exposed))
+        let unprotected: [ManifestObject] = protection.podsAwaitingNotices(among: pods, nodes: nodes)
+        results += await self.perform(unprotected.map(CleanupStep.init(unprotecting:)), busy, client)
+        // Karpenter copies a NodeClaim's annotations to its node when that registers, which may have happened since the list.
+        let registered: Set<String> = Set(nodes.map(\.key.name))
+        let starting: [CleanupStep] = nodeClaims.compactMap { CleanupStep(nodeClaim: $0, nodes: registered) }
+        results += await self.perform(starting, busy, client)
+        if nodeClaims.contains(where: \.isProtectedByUs), let newer = try? await client.list(.nodes) {
+            nodes = newer.objects.sorted { $0.key < $1.key }
+        }
         // Placeholders go before the gates, or the autoscaler would see their work twice.
         let namespaces: Set<String> = Set(leases.map(\.key.namespace)).union([self.namespace])
         let placeholders: [ManifestObject] = pods.filter { pod in
@@ -113,19 +126,24 @@ package struct CleanupRun: Sendable {
         return []
     }
 
-    /// Karpenter's NodeClaims. Empty if there is no Karpenter, or if Berth may only be a dry run, and manage its nodes again.
-    private func nodeClaimsAfterUninstall(
+    /// False if Berth may only be a dry run, and manage its nodes again.
+    private func isUninstalled(
         _ leases: [ManifestObject], _ client: KubernetesClient
-    ) async throws(KubernetesError) -> [ManifestObject] {
-        guard leases.allSatisfy({ $0.key.namespace == self.namespace }) else { return [] }
+    ) async throws(KubernetesError) -> Bool {
+        guard leases.allSatisfy({ $0.key.namespace == self.namespace }) else { return false }
         do throws(KubernetesError) {
             _ = try await client.get(self.deployment("berth"))
-            return []
+            return false
         } catch {
             guard error.status?.code == 404 else { throw error }
+            return true
         }
+    }
+
+    /// Empty if there is no Karpenter.
+    private static func nodeClaims(_ client: KubernetesClient) async throws(KubernetesError) -> [ManifestObject] {
         do throws(KubernetesError) {
-            return try await client.list(ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodeclaims")).objects
+            return try await client.list(CleanupStep.nodeClaims).objects.sorted { $0.key < $1.key }
         } catch {
             guard error.status?.code == 404 else { throw error }
             return []
@@ -184,7 +202,7 @@ package struct CleanupRun: Sendable {
                 failure = error
             }
         }
-        if failure?.status?.code == 409, step.path.plural != "pods", attempt < Self.attemptLimit {
+        if failure?.status?.code == 409, ["nodes", "jobs"].contains(step.path.plural), attempt < Self.attemptLimit {
             do throws(KubernetesError) {
                 let isNode: Bool = step.path.plural == "nodes"
                 let object = ManifestObject(

@@ -6,7 +6,7 @@ import KubernetesClient
 import LoopImport
 import SchedulingModel
 
-/// The changes of one pod, node or Job. Most remove what Berth has left there.
+/// The changes of one pod, node, NodeClaim or Job. Most remove what Berth has left there.
 struct CleanupStep {
     struct Patch {
         let path: ResourcePath
@@ -23,12 +23,14 @@ struct CleanupStep {
     private var addsParts: Bool = false
     private(set) var deletes: Bool = false
 
+    static let nodeClaims: ResourcePath = ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodeclaims")
+
     /// The keys of the taints that this release or an earlier one puts on nodes.
     private static let taintKeys = Set(Taint.renamedKeys.keys).union([
         Taint.scaleDown.key, Taint.interruptionKey, Taint.kept.key, Taint.drainedKey,
     ])
 
-    /// Nil if there is nothing to remove. A pod that has a node keeps its pin and its annotations, which do no harm.
+    /// Nil if there is nothing to remove. A pod that has a node keeps its pin, which does no harm.
     init?(pod: ManifestObject, gate: String) {
         guard pod.isWaitingForNode else { return nil }
         self.title = "pod \(pod.key.namespace)/\(pod.key.name)"
@@ -89,6 +91,28 @@ struct CleanupStep {
         self.patches = [Patch(path: self.path, kind: .merge, body: body)]
     }
 
+    /// Nil unless the NodeClaim has Berth's protection, and names none of these nodes. Karpenter names a node once it has registered.
+    init?(nodeClaim: ManifestObject, nodes: Set<String>) {
+        let node: String = nodeClaim.value["status"]?["nodeName"]?.string ?? ""
+        guard nodeClaim.isProtectedByUs, !nodes.contains(node) else { return nil }
+        var path: ResourcePath = Self.nodeClaims
+        path.name = nodeClaim.key.name
+        self.init(unprotecting: nodeClaim, title: "nodeclaim \(nodeClaim.key.name)", path: path)
+    }
+
+    init(unprotecting pod: ManifestObject) {
+        self.init(
+            unprotecting: pod, title: "pod \(pod.key.namespace)/\(pod.key.name)",
+            path: .pod(pod.key.namespace, pod.key.name))
+    }
+
+    private init(unprotecting object: ManifestObject, title: String, path: ResourcePath) {
+        (self.title, self.path, self.parts) = (title, path, [DisruptionMarks.doNotDisrupt])
+        let marks: JSONTree = .object(DisruptionMarks.ofOwnedPod.map { .init($0, .null) })
+        let body: JSONTree = ["metadata": ["uid": .string(object.uid), "annotations": marks]]
+        self.patches = [Patch(path: path, kind: .merge, body: body)]
+    }
+
     /// Nil unless the Job has Berth's mark of a suspension.
     init?(job: ManifestObject) {
         guard JobSuspension.isMarked(job) else { return nil }
@@ -126,7 +150,7 @@ extension ManifestObject {
             && !self.hasEnded
     }
 
-    /// Whether Berth keeps Karpenter and cluster-autoscaler from removing the node.
+    /// Whether Berth keeps Karpenter and cluster-autoscaler from removing this node, or the node of this pod or NodeClaim.
     var isProtectedByUs: Bool { self.value["metadata"]?["annotations"]?[DisruptionOwner.annotation]?.string == "true" }
 
     /// The pod's node, if the pod has not ended, and belongs to neither a DaemonSet nor the node itself.
@@ -149,7 +173,7 @@ extension ManifestObject {
         self.value["metadata"]?["ownerReferences"]?.elements.contains { $0["kind"]?.string == kind } ?? false
     }
 
-    private var hasEnded: Bool { ["Succeeded", "Failed"].contains(self.value["status"]?["phase"]?.string) }
+    var hasEnded: Bool { ["Succeeded", "Failed"].contains(self.value["status"]?["phase"]?.string) }
 
     /// The node that Berth pinned the pod to.
     var ownPin: NodeName? {

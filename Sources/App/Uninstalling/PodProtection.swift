@@ -1,5 +1,6 @@
 import ClusterImport
 import KubernetesAPI
+import SchedulingModel
 
 /// Moves Berth's protection from the nodes of jobs to their pods, so that Karpenter removes each node after its work.
 struct PodProtection {
@@ -18,6 +19,23 @@ struct PodProtection {
             guard open.allSatisfy({ $0.disruptionMark == nil && !$0.isReplica }) else { continue }
             self.nodes.insert(node)
             self.pods += open
+        }
+    }
+
+    /// The pods that the controller has protected for the time of a notice. Without Berth they get none, and the mark would
+    /// also deny them a clean exit from a reclaimed node. It stays only in place of the protection of a node that is not spot.
+    ///
+    /// Such pods are on the bought nodes that are still protected. Marks on other nodes are a gang's, or an earlier cleanup's.
+    func podsAwaitingNotices(among pods: [ManifestObject], nodes: [ManifestObject]) -> [ManifestObject] {
+        let names: Set<String?> = Set(
+            nodes.filter { node in
+                let members = node.value["metadata"]?["labels"].map { Array($0.members) } ?? []
+                let labels: [String: String] = Dictionary(members.map { ($0.0, $0.1.string ?? "") }) { $1 }
+                return labels[NodePool.label] != nil && node.disruptionMark != nil
+                    && (NodeState.isSpot(labels) || !self.nodes.contains(node.key.name))
+            }.map(\.key.name))
+        return pods.filter {
+            $0.isProtectedByUs && !$0.hasEnded && names.contains($0.nodeOfWork ?? $0.ownPin?.rawValue)
         }
     }
 }

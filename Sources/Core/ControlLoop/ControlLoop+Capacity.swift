@@ -93,7 +93,7 @@ extension ControlLoop {
             ? [self.purchasing.nextSurvey, self.moves.emptying.nextSurvey, self.moves.replacements.nextSurvey] : []
         let drains: [Instant] = self.cluster.leavingNodes.isEmpty ? [] : self.view.departureDeadlines(after: time)
         return (nodes + [self.recovery.nextSurvey(after: time)]).compactMap(\.self) + self.placeholders.deadlines
-            + drains
+            + drains + (self.interrupted.notices.isEmpty ? [] : self.view.protectionEnds)
     }
 
     /// The times at which `stepCapacity` has work to do. That work needs no scheduling cycle.

@@ -28,6 +28,9 @@ package struct ObservedPodReader {
         if let group = state.launchedGroup { pod.launcher = Self.launcher(object, of: group) }
         pod.graceSeconds = UInt16(clamping: object.value["spec"]?["terminationGracePeriodSeconds"]?.integer ?? 0)
         pod.followsMove = annotations?[PlacementMarks.followsMove] != nil
+        if annotations?[DisruptionMarks.doNotDisrupt] != nil {
+            pod.karpenterMark = annotations?[DisruptionOwner.annotation]?.string == "true" ? .ours : .others
+        }
         pod.wasEvicted = state.isTerminating && object.hasEvictionCondition
         pod.owner = object.owner(ofPodWith: state)
         let answer = annotations?[Self.interruptionAnnotation] ?? annotations?[Self.formerInterruptionAnnotation]

@@ -6,6 +6,7 @@ package import SchedulingModel
 package enum SamplePool {
     package static let spot = OfferingKey(instanceType: "box-8", zone: "a", capacityType: .spot)
     package static let onDemand = OfferingKey(instanceType: "box-8", zone: "b", capacityType: .onDemand)
+    static let reserved: OfferingKey = OfferingKey(instanceType: "box-8", zone: "a", capacityType: .reserved)
 
     package static func pool(maxNodes: Int, minNodes: Int) -> NodePool {
         func offering(_ key: OfferingKey, _ price: Int64) -> NodeOffering {

@@ -68,6 +68,13 @@ struct ScriptedCluster: LoopWorld {
             self.pools[0].warmNodes = try line.count("warm") ?? 0
             self.pools[0].isBesideAutoscaler = line.flag("beside-autoscaler")
             self.pools[0].reusesLeavingNodes = line.flag("node-group")
+            self.pools[0].usesNodeClaims = line.flag("karpenter")
+            if let left = try line.count("left") {
+                let limit: Int64 = 1_000_000_000
+                self.pools[0].spendLimits = [SpendLimit(.month, maxPerHourMicroUSD: limit)]
+                self.records.spending = MonthlySpending(
+                    atSeconds: self.wallSeconds, spentMicroUSD: max(0, limit - Int64(left) * 1_000_000))
+            }
             if line.flag("one-zone") {
                 let key = OfferingKey(instanceType: "box-8", zone: "a", capacityType: .onDemand)
                 self.pools[0].offerings[1] = NodeOffering(
@@ -95,7 +102,8 @@ struct ScriptedCluster: LoopWorld {
             self.put(node)
             if line.flag("lingers") { self.lingering.insert(node.name) }
             guard line.flag("bought") else { return }
-            let machine = ListedMachine(id: MachineID(name), offering: SamplePool.spot, token: "old-\(name)")
+            let offering: OfferingKey = line.flag("reserved") ? SamplePool.reserved : SamplePool.spot
+            let machine = ListedMachine(id: MachineID(name), offering: offering, token: "old-\(name)")
             self.machines.append(machine)
             self.put(
                 LaunchClaim(
@@ -113,6 +121,16 @@ struct ScriptedCluster: LoopWorld {
             guard var node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
             node.labels[NodeState.driftLabel] = "true"
             self.put(node)
+        case "retire":
+            guard var node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
+            node.taints += [.beingDeleted, Taint(key: "karpenter.sh/disrupted", effect: .noSchedule)]
+            self.put(node)
+        case "autoscaler":
+            self.loop.use(OtherAutoscaler(name: "Karpenter", pools: [OtherAutoscaler.Pool()]))
+            self.loop.use(placeholders: [])
+        case "placeholders":
+            self.settle()
+            self.note("placeholders for \((self.loop.wantedPlaceholders ?? []).map(\.pod.key.name))")
         case "drain":
             guard var node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
             let time: Int64? = try line.count("in").map { self.wallSeconds + Int64($0) }
@@ -227,7 +245,7 @@ struct ScriptedCluster: LoopWorld {
         if line.flag("replica") {
             let service = ServiceKey(namespace: "ml", name: "Deployment/\(state.controller.name)")
             (state.stopCost, state.runTime.isService) = (StopCost(.replica), true)
-            state.replica = Replica(service: service, isReady: state.node != nil)
+            state.replica = Replica(service: service, isReady: state.node != nil, isSafeToEvict: line.flag("safe"))
         }
         if line.flag("host-port") { state.constraints.hostPorts = [HostPort(port: 9100)] }
         state.isDaemonOrStaticPod = line.flag("daemon")
@@ -254,6 +272,7 @@ struct ScriptedCluster: LoopWorld {
         var pod = ObservedPod(
             state: state, uid: "uid-\(self.version)", version: 0, mechanism: line.flag("gated") ? .gate : .binding)
         if line.flag("ordinary") { pod.mechanism = .scheduler }
+        if line.flag("extended") { (pod.mechanism, pod.asksExtender) = (.scheduler, true) }
         if line.flag("guarded") { self.guarded.insert(state.key) }
         if line.flag("unreachable") { self.unreachablePods.insert(state.key) }
         if line.flag("lingers") { self.lingeringPods.insert(state.key) }
@@ -297,6 +316,8 @@ struct ScriptedCluster: LoopWorld {
             }
         }
         configuration.planner.queue.ownerLabel = "team"
+        configuration.spendingIntervalMillis = 30_000
+        configuration.limitsSpending = self.pools.contains { !$0.spendLimits.isEmpty }
         configuration.tokenPrefix = "p\(self.startCount)"
         self.loop = ControlLoop(configuration: configuration)
         self.loop.use(isPaused: self.isPaused, atMillis: self.now)
@@ -410,11 +431,13 @@ struct ScriptedCluster: LoopWorld {
             pod.state.runTime.borrowedUntilSeconds = assignment.borrowedUntilSeconds
             self.put(pod)
         case .bind(_, let assignment), .release(_, let assignment):
-            self.note("place \(pod.state.key.name) on \(assignment.node)")
+            let mark: String = assignment.needsProtection ? ", protected from Karpenter" : ""
+            self.note("place \(pod.state.key.name) on \(assignment.node)\(mark)")
             (pod.state.schedulingPhase, pod.state.nominatedNode) = (.bound(assignment.node), nil)
             pod.state.runTime.boundSeconds = self.wallSeconds
             if pod.state.runTime.isStated { pod.state.runTime.startSeconds = self.wallSeconds }
             if let until = assignment.borrowedUntilSeconds { pod.state.runTime.borrowedUntilSeconds = until }
+            if assignment.needsProtection { pod.karpenterMark = .ours }
             if pod.mechanism == .gate { pod.isPinnedByUs = true }
             self.put(pod)
         case .evict(_, let reason):
@@ -447,7 +470,11 @@ struct ScriptedCluster: LoopWorld {
     mutating func perform(_ cleanup: Cleanup) {
         guard var pod = self.pods[cleanup.target.key] else { return }
         self.note("\(cleanup.kind) \(pod.state.key.name)")
-        pod.mechanism = .scheduler
+        if case .setProtection(let isProtected) = cleanup.kind {
+            pod.karpenterMark = isProtected ? .ours : .none
+        } else {
+            pod.mechanism = .scheduler
+        }
         self.put(pod)
     }
 

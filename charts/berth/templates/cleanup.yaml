@@ -34,10 +34,10 @@ rules:
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [get, list, patch]
-  # Whether Karpenter would wait for a node's protected pods.
+  # Whether Karpenter would wait for a node's protected pods, and the protection of machines that are still starting.
   - apiGroups: [karpenter.sh]
     resources: [nodeclaims]
-    verbs: [list]
+    verbs: [list, patch]
   # Whether a controller still runs.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]

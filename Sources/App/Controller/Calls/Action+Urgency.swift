@@ -17,6 +17,7 @@ extension Cleanup {
     var urgency: CallQueue.Urgency {
         switch self.kind {
         case .ungate, .handOver: .placement
+        case .setProtection: .preparation
         case .freeClaims, .setDeletionCost: .tidying
         }
     }

@@ -44,6 +44,7 @@ extension Controller {
             self.reporting.events.append(ClusterEvent(handing: cleanup.target, to: autoscaler))
             self.reportStatus()
         case .setDeletionCost(let cost): await self.setDeletionCost(of: pod, key, to: cost)
+        case .setProtection(let isProtected): await self.setProtection(of: pod, key, to: isProtected)
         }
     }
 
@@ -79,6 +80,19 @@ extension Controller {
         } catch {
             if error.status?.code == 404 || error.status?.code == 409 { return }
             self.journal.log(.warning, "deletion cost not written", [("pod", "\(key)"), ("error", "\(error)")])
+        }
+    }
+
+    private func setProtection(of pod: ManifestObject, _ key: PodKey, to isProtected: Bool) async {
+        let marks: JSONTree = .object(DisruptionMarks.ofOwnedPod.map { .init($0, isProtected ? "true" : .null) })
+        // A user may have written the annotation since.
+        let metadata: JSONTree = ["resourceVersion": .string(pod.resourceVersion), "annotations": marks]
+        do throws(KubernetesError) {
+            try await self.patch(key, .merge, ["metadata": metadata])
+        } catch {
+            if error.status?.code == 404 || error.status?.code == 409 { return }
+            self.journal.log(
+                .warning, "protection from Karpenter not changed", [("pod", "\(key)"), ("error", "\(error)")])
         }
     }
 

@@ -17,6 +17,8 @@ package struct Cleanup: Hashable, Sendable {
         case handOver(to: String)
         /// See `DeletionCosts`.
         case setDeletionCost(Int32)
+        /// Adds or removes Berth's `karpenter.sh/do-not-disrupt`. See `ClusterView.protectionChanges`.
+        case setProtection(Bool)
     }
 
     package let id: ActionID

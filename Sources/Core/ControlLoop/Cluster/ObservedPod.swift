@@ -30,6 +30,11 @@ public struct ObservedPod: Hashable, Sendable {
         package var isError: Bool { if case .error = self { true } else { false } }
     }
 
+    /// Who has written the pod's `karpenter.sh/do-not-disrupt`, whatever its value is.
+    package enum KarpenterMark: Hashable, Sendable {
+        case none, ours, others
+    }
+
     private struct Fields: Hashable, Sendable {
         var state: PodState
         var uid: String
@@ -51,6 +56,7 @@ public struct ObservedPod: Hashable, Sendable {
         var lostMember: ImpairedGang.Member?
         var boxedVerdict: SharedStorage<SchedulerVerdict>?
         var deletionCost = DeletionCost.notOurs
+        var karpenterMark: KarpenterMark = .none
     }
 
     private var storage: SharedStorage<Fields>
@@ -152,6 +158,11 @@ public struct ObservedPod: Hashable, Sendable {
     package var deletionCost: DeletionCost {
         get { self.storage.fields.deletionCost }
         set { self.ownStorage().fields.deletionCost = newValue }
+    }
+
+    package var karpenterMark: KarpenterMark {
+        get { self.storage.fields.karpenterMark }
+        set { self.ownStorage().fields.karpenterMark = newValue }
     }
 
     /// Nil for a pod that exists. No `Action` is made for any other.
