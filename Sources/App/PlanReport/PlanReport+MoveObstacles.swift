@@ -18,13 +18,17 @@ extension PlanReport {
 
     /// Why the first of these pods that has an obstacle is not moved. Empty if none has one.
     func moveLines(of isMeant: (PodState) -> Bool) -> [String] {
-        guard let pod = self.snapshot.pods.first(where: { self.moveObstacles[$0.key] != nil && isMeant($0) }),
-            let obstacle = self.moveObstacles[pod.key]
-        else { return [] }
+        self.snapshot.pods.first { self.moveObstacles[$0.key] != nil && isMeant($0) }.flatMap(self.moveLine)
+            .map { ["", $0] } ?? []
+    }
+
+    /// Why the pod is not moved. Nil if it has no obstacle.
+    func moveLine(of pod: PodState) -> String? {
+        guard let obstacle = self.moveObstacles[pod.key] else { return nil }
         let kept: NodeName? = self.snapshot.pods.lazy.filter {
             obstacle == .keptNode && ($0.key == pod.key || pod.group != nil && $0.group == pod.group)
         }.compactMap(\.node).first { self.node($0)?.refusesDisruption == true }
-        return ["", "Berth does not move pod \(pod.key): \(obstacle.text)" + (kept.map { " (\($0))" } ?? "")]
+        return "Berth does not move pod \(pod.key): \(obstacle.text)" + (kept.map { " (\($0))" } ?? "")
     }
 }
 
@@ -40,6 +44,9 @@ extension MoveObstacle {
         case .protected(.retries): "its Job has too few retries left for a move and one crash"
         case .protected(.budget): "its PodDisruptionBudget allows too few evictions"
         case .protected(.impliedBudget): "its service has too few other ready replicas"
+        case .onlyReplica:
+            "it is its service's only replica; if it may be down while it restarts, annotate it with "
+                + "cluster-autoscaler.kubernetes.io/safe-to-evict: \"true\""
         case .cannotLeave: "its affinity or a shared claim ties it to its node, or its eviction was refused lately"
         case .finishesFirst:
             "it would repeat its work, so it may finish first; if it resumes, annotate it with \(StopCost.checkpointLine)"

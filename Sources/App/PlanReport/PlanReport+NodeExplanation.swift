@@ -28,7 +28,8 @@ extension PlanReport {
             lines += ["", "Unused, but not scaled down:"]
             lines += kept.reasons.map { "  \($0.rule.rawValue): \($0.text)" }
         } else if node.drainSeconds == nil {
-            lines += self.moveLines { $0.node == name }
+            let staying: [String] = self.snapshot.pods.filter { $0.node == name }.compactMap(self.moveLine)
+            lines += staying.isEmpty ? [] : [""] + staying
         }
         return SafeText.lines(lines)
     }

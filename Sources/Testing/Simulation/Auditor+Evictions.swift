@@ -73,9 +73,9 @@ extension Auditor {
         self.report("\(pod.state.key) has do-not-disrupt, and is evicted as \(reason) at \(world.now)")
     }
 
-    /// Reports the move of a service's last ready replica, unless its own budget allows that.
+    /// Reports the move of a service's last ready replica, whatever its own budget allows.
     private mutating func checkService(of pod: ObservedPod, _ reason: EvictionReason, _ world: ChaosWorld) {
-        guard let replica = pod.state.replica, replica.isReady, world.store.minAvailable[replica.service.name] == nil,
+        guard let replica = pod.state.replica, replica.isReady,
             let workload = world.workloads.first(where: { $0.owns(pod.state.key) }), !workload.isDeleted
         else { return }
         // An only replica without accelerators may restart, so that their machine can go.
@@ -83,11 +83,11 @@ extension Auditor {
         let needsDevices: Bool = world.store.podsByKey.contains {
             $0.state.node == pod.state.node && $0.state.usesDevices && !$0.state.isTerminating
         }
-        if case .consolidated = reason, isAlone, workload.podCount == 1, !pod.state.usesDevices, !needsDevices {
-            return
+        switch reason {
+        case .consolidated, .replaced:
+            if isAlone, workload.podCount == 1, !pod.state.usesDevices, !needsDevices { return }
+        default: break
         }
-        // An only replica also leaves a drifted node, which is documented.
-        if case .replaced(let node) = reason, workload.podCount == 1, world.explainsMoveByDrift(of: node) { return }
         let isServed = world.store.podsByKey.contains {
             $0.key != pod.state.key && $0.state.replica == replica && !$0.state.isTerminating
         }

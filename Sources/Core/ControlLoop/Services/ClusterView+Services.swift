@@ -13,10 +13,10 @@ struct ImpliedBudget {
     /// The pods of one replica that counts in `readyCount`.
     var readyPods: [PodKey] = []
 
-    func isLastOfSeveral(_ replica: Replica) -> Bool { self.replicaCount > 1 && replica.isReady && self.readyCount < 2 }
+    func isLastReady(_ replica: Replica) -> Bool { replica.isReady && self.readyCount < 2 }
 
+    /// For a service of several replicas.
     func allows(_ replica: Replica) -> Bool {
-        guard self.replicaCount > 1 else { return replica.isSafeToEvict }
         guard replica.isReady else { return self.readyCount > 0 }
         return self.replicaCount - self.readyCount < max(1, self.replicaCount / 4)
     }
@@ -88,9 +88,7 @@ extension ClusterView {
     }
 
     /// Whether the budgets allow a move to begin. The pods of jobs go together; each replica only needs a turn of its own.
-    func budgetsAllowMove(
-        of pods: [PodState], _ ledger: EvictionLedger, going: Set<PodKey>, for purpose: MovePurpose?
-    ) -> Bool {
+    func budgetsAllowMove(of pods: [PodState], _ ledger: EvictionLedger, going: Set<PodKey>) -> Bool {
         let (replicas, others) = self.replicas(among: pods)
         lazy var own = Set(pods.map(\.key))
         var budgets: [ServiceKey: ImpliedBudget] = [:]
@@ -101,22 +99,28 @@ extension ClusterView {
                 let budget =
                     budgets[replica.service] ?? self.impliedBudget(of: replica.service, staying: own, going: going)
                 budgets[replica.service] = budget
-                if budget.replicaCount <= 1, self.mayRestart(onlyReplica: pods, for: purpose) { return true }
+                guard budget.replicaCount > 1 else { return self.mayRestart(onlyReplica: (replica, pods)) }
                 // A PodDisruptionBudget does not know that the cloud is about to reclaim the other replicas, or that one still loads.
                 return pods.contains(where: ledger.hasBudget)
-                    ? !budget.isLastOfSeveral(replica) && budget.loadingCount == 0 : budget.allows(replica)
+                    ? !budget.isLastReady(replica) && budget.loadingCount == 0 : budget.allows(replica)
             }
     }
 
-    /// It may leave a drifted node, and free a node with accelerators that no pod needs.
-    private func mayRestart(onlyReplica pods: [PodState], for purpose: MovePurpose?) -> Bool {
-        if purpose ?? .drift == .drift, pods.contains(where: self.isOnDriftedNode) { return true }
-        guard purpose ?? .emptying == .emptying else { return false }
-        return pods.allSatisfy { pod in
-            guard let node = pod.node.flatMap({ self.nodes[$0] }), self.claim(of: node) != nil else { return false }
-            return (!node.devicePools.isEmpty || node.claimableDevices != nil)
-                && !self.workPods(on: node.name).contains(where: \.state.justifiesAccelerators)
+    /// Whether the pods are a service's only replica, and stay for that reason.
+    func isOnlyReplicaThatStays(_ pods: [PodState]) -> Bool {
+        self.replicas(among: pods).replicas.contains {
+            self.impliedBudget(of: $0.replica.service).replicaCount <= 1 && !self.mayRestart(onlyReplica: $0)
         }
+    }
+
+    /// It may say that it can go. It also leaves a bought node with accelerators that no pod needs.
+    private func mayRestart(onlyReplica only: ReplicaPods) -> Bool {
+        only.replica.isSafeToEvict
+            || only.pods.allSatisfy { pod in
+                guard let node = pod.node.flatMap({ self.nodes[$0] }), self.claim(of: node) != nil else { return false }
+                return (!node.devicePools.isEmpty || node.claimableDevices != nil)
+                    && !self.workPods(on: node.name).contains(where: \.state.justifiesAccelerators)
+            }
     }
 
     /// The ready replicas without consent whose services have no ready replica left after this take-back.

@@ -5,6 +5,8 @@ package enum MoveObstacle: Hashable, Sendable {
     }
 
     case protected(Protection)
+    /// The service would be down while its only replica restarts.
+    case onlyReplica
     /// The pod's affinity names its node, it is a replica that shares a claim, or its eviction was refused lately.
     case cannotLeave
     /// The job has no checkpoints, so it may finish on its drifted node.
