@@ -138,7 +138,9 @@ let package = Package(
         module("HTTPServing", on: .app, imports: ["CMicroHTTPD", "COpenSSL", "Services"]),
         module(
             "SchedulerExtender", on: .app,
-            imports: ["ClusterImport", "ControlLoop", "ExtenderDecisions", "KubernetesAPI", "SchedulingModel"]),
+            imports: [
+                "ClusterImport", "ControlLoop", "ExtenderDecisions", "KubernetesAPI", "LoopImport", "SchedulingModel",
+            ]),
         module(
             "AdmissionWebhook", on: .app, imports: ["HTTPServing", "KubernetesAPI", "KubernetesClient", "Services"]),
         module(

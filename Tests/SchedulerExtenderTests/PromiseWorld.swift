@@ -130,7 +130,7 @@ struct PromiseWorld: LoopWorld {
                 continue
             }
             if pod.state.nominatedNode != nil { self.update(pod.state.key) { $0.state.nominatedNode = nil } }
-            for node in self.nodes {
+            for node in view.preempts ? [] : self.nodes {
                 let victims = self.residents(of: node).filter { $0.state.priority < pod.state.priority }.map(\.uid)
                 guard view.fits(subject, on: node.name, without: victims) else { continue }
                 for victim in victims { self.remove(victim) }

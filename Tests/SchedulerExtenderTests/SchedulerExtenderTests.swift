@@ -17,10 +17,11 @@ struct SchedulerExtenderTests {
         var configuration = ControlLoopConfiguration()
         configuration.planner.preempts = preempts
         var loop = ControlLoop(configuration: configuration)
-        let observed = pods.map { ObservedPod(state: $0, uid: "uid-\($0.key.name)", version: 1, mechanism: .scheduler) }
+        var observed = pods.map { ObservedPod(state: $0, uid: "uid-\($0.key.name)", version: 1, mechanism: .scheduler) }
+        for index in observed.indices { observed[index].asksExtender = true }
         _ = loop.apply(.observed(ObservedCluster(nodes: nodes, pods: observed, groups: groups)), atMillis: 0)
         _ = loop.apply(.tick, atMillis: 1000)
-        return try #require(loop.published)
+        return try #require(loop.placements)
     }
 
     private static func extender(
@@ -224,6 +225,24 @@ struct SchedulerExtenderTests {
         let answer = try Self.tree(try extender.preempt(Array(body.utf8)))["NodeNameToMetaVictims"]
         #expect(answer?.members.map(\.key) == ["a", "b"])
         #expect(answer?["b"]?["NumPDBViolations"] == 1)
+    }
+
+    @Test(
+        "kube-scheduler gets no victims for a pod for which Berth evicts, also before a plan has the pod",
+        arguments: [
+            (#""schedulerName":"berth-extended""#, 8, true, false),
+            (#""schedulerName":"berth-extended""#, 8, false, true),
+            (#""schedulerName":"berth-extended""#, 0, true, true), (#""schedulerName":"unknown""#, 8, true, true),
+            (#""schedulerName":"berth-extended","resourceClaims":[{"name":"gpu"}]"#, 0, true, false),
+        ], [true, false])
+    func oneEvicts(given: (spec: String, gpus: Int, preempts: Bool, getsVictims: Bool), isPlanned: Bool) throws {
+        let pods: [PodState] =
+            [.gpu("low", count: 8, on: "a")] + (isPlanned ? [.gpu("p", count: given.gpus, priority: 10)] : [])
+        let extender = try Self.extender([.gpu("a", count: 8)], pods, preempts: given.preempts)
+        let pod = Self.pod("p", gpus: given.gpus).replacing(#""spec":{"#, with: #""spec":{\#(given.spec),"#)
+        let body = #"{"Pod":\#(pod),"NodeNameToMetaVictims":{"a":{"Pods":[{"UID":"uid-low"}]}}}"#
+        let answer = try Self.tree(try extender.preempt(Array(body.utf8)))["NodeNameToMetaVictims"]
+        #expect(answer?.members.map(\.key) == (given.getsVictims ? ["a"] : []))
     }
 
     @Test(

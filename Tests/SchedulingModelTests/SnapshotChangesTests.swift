@@ -36,6 +36,7 @@ struct SnapshotChangesTests {
         "preemptionCount": { $0.preemptionCount = 1 },
         "cardThousandths": { $0.cardThousandths = 1 },
         "mayBorrow": { $0.mayBorrow.toggle() },
+        "hasPreempted": { $0.hasPreempted = true },
         "boxedStandIn": { $0.standIn = StandIn(for: .controller($0.controller), because: .moved) },
         "boxedBoughtNode": { $0.boughtNode = NodeName("n") },
         "succession": { $0.succession = .placedByOthers },

@@ -99,7 +99,7 @@ extension ReasonText {
             let cause: String =
                 self.isPaused
                 ? "Berth preempts nothing until berth resume"
-                : "preemptionPolicy is Never, or preemption is paused after earlier evictions"
+                : "preemptionPolicy is Never, Berth does not place the pod, or preemption is paused after earlier evictions"
             return "evict \(Self.list(pods)) from \(Self.list(nodes)) by hand: \(cause)"
         case .addTolerations(let taints, let nodeCount):
             return "tolerate \(Self.text(of: taints)); \(Self.opened(nodeCount))"

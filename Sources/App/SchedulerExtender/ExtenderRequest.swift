@@ -103,6 +103,8 @@ struct ExtenderRequest {
             || self.pod["metadata"]?["annotations"]?.members.contains { _ in true } ?? false
     }
 
+    var hasResourceClaims: Bool { self.pod["spec"]?["resourceClaims"]?.elements.contains { _ in true } ?? false }
+
     /// The positions of the candidate nodes; nil for those that the plan does not contain.
     func positions(in view: ExtenderView) -> [Int?] {
         var positions: [Int?] = []

@@ -2,6 +2,7 @@ public import ClusterImport
 public import ControlLoop
 public import ExtenderDecisions
 import KubernetesAPI
+import LoopImport
 public import SchedulingModel
 import Synchronization
 
@@ -39,6 +40,7 @@ public final class SchedulerExtender: Sendable {
     }
 
     private let importer: ClusterImporter
+    private let reader: ObservedPodReader
     private let view = Mutex<ExtenderView?>(nil)
     private let poolOffers: DeviceOffers
     /// The devices that each node can offer, from the configured pools and from the nodes of the published plan.
@@ -53,6 +55,7 @@ public final class SchedulerExtender: Sendable {
 
     public init(configuration: BerthConfiguration = BerthConfiguration()) {
         self.importer = ClusterImporter(configuration: configuration)
+        self.reader = ObservedPodReader(configuration: configuration)
         let offers = DeviceOffers(configuration)
         self.poolOffers = offers
         self.offers = Mutex(offers)
@@ -167,27 +170,24 @@ public final class SchedulerExtender: Sendable {
         return request.answer(scores: scores)
     }
 
-    /// Chooses among the victims that kube-scheduler proposes. If the plan has chosen victims for the pod on one of the
-    /// candidate nodes, the response contains only that node and those victims. Otherwise it contains the nodes on
-    /// which evicting the proposed victims makes the pod fit, and breaks no gang and no protection.
+    /// Chooses among the victims that kube-scheduler proposes. If Berth evicts for the pod, the response is empty, so that
+    /// only one of the two does. Otherwise it contains the nodes on which evicting the proposed victims makes the pod fit,
+    /// and breaks no gang and no protection.
     ///
     /// - Parameter body: `ExtenderPreemptionArgs`.
     /// - Returns: `ExtenderPreemptionResult`.
     public func preempt(_ body: [UInt8]) throws(Refusal) -> [UInt8] {
         let request = try ExtenderRequest(body, needsNodes: false)
+        let isOurs: Bool = self.reader.isPlacedThroughExtender(request.object) && self.withView { $0.preempts } == true
         let answer = try self.ask(request) { view, subject -> [JSONTree.Member] in
-            guard case .pod(let pod) = subject else { return [] }
-            if let planned = view.plannedVictims(of: pod),
-                request.victims.contains(where: { $0.node == planned.node })
-            {
-                return [Self.member(planned.node, planned.uids, budgetViolations: 0)]
-            }
+            guard !isOurs, case .pod(let pod) = subject else { return [] }
             let kept = request.victims.filter { view.fits(pod, on: $0.node, without: $0.uids) }
             return kept.map { Self.member($0.node, $0.uids, budgetViolations: $0.budgetViolations) }
         }
         let kept =
             switch answer {
             case .answered(_, let kept): kept
+            case .passes where isOurs && request.hasResourceClaims: [JSONTree.Member]()
             // For a pod without devices kube-scheduler decides alone.
             case .passes:
                 request.victims.map { Self.member($0.node, $0.uids, budgetViolations: $0.budgetViolations) }

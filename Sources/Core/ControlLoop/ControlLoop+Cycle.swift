@@ -35,7 +35,7 @@ extension ControlLoop {
             let seconds = self.configuration.wallTime(at: now).seconds
             outcome = PlanOutcome(
                 try self.placer.place(
-                    atSeconds: seconds, foreignPods: self.foreignPods,
+                    atSeconds: seconds, foreignPods: self.foreignPods, extenderPods: self.extenderPods,
                     buyableDevices: self.cluster.buyableDevices, podsThatMayEndWork: self.podsThatMayEndWork))
         } catch {
             outcome = PlanOutcome(error)
@@ -114,7 +114,8 @@ extension ControlLoop {
         if !bindings.isEmpty { view = self.view }
         var places: [Assignment] = own.isEmpty ? reserved : own.flatMap(\.reservations) + reserved
         // Even an empty list would copy the places if it were appended as a whole.
-        for place in delayed + self.plannedForOthers(plan) { places.append(place) }
+        let unbound: [Assignment] = view.awaitingBindings(in: plan, self.holds.nominations, self.preemptions)
+        for place in delayed + unbound + self.plannedForOthers(plan) { places.append(place) }
         if self.mayKeepBoughtNodes {
             let kept: [PodKey: NodeName] = view.placesOnBoughtNodes(
                 self.kept.decided, after: self.holds.nominations.onBoughtNodes, besides: places)
@@ -157,6 +158,7 @@ extension ControlLoop {
         plan?.bookings = self.kept.decided.bookings
         plan?.evictionLedger = self.ledger()
         plan?.isBlind = self.isBlind
+        plan?.preempts = self.configuration.planner.preempts && !self.configuration.isDryRun
         return plan
     }
 }

@@ -107,7 +107,7 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     package var isDryRun = false
     /// The waiting pods that cannot reserve or borrow nodes. Nil if each pod's mechanism says so; `berth plan` passes none.
     package var foreignPods: Set<PodKey>?
-    /// Those of them that the extender can still keep off spot.
+    /// Those of them whose kube-scheduler asks the extender.
     package var extenderPods: Set<PodKey> = []
     /// What an earlier pass of `berth plan` has found. See `ControlLoop.podsAllowedOnSpot`.
     package var podsAllowedOnSpot: Set<PodKey> = []

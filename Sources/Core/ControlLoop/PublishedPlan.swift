@@ -48,10 +48,11 @@ public struct PublishedPlan: Sendable {
     /// Why the verifier rejected a trial plan of the capacity planner. A violation is a bug in Berth; nothing is then
     /// bought.
     public var purchaseViolations: [Violation] = []
-    /// These three are for the extender, and set only in `ControlLoop.placements`.
+    /// These four are for the extender, and set only in `ControlLoop.placements`.
     package var bookings = ConfirmedBookings()
     package var evictionLedger: EvictionLedger?
     package var isBlind = false
+    package var preempts: Bool = false
     /// See `ControlLoop.isPaused`.
     package var isPaused: Bool = false
     /// `atMillis` in seconds since 1970.

@@ -20,8 +20,6 @@ extension ExtenderView {
         let pod: PodKey
         /// The pod's planned node when kube-scheduler was last asked to retry the pod.
         var recalledTo: NodeName?
-        /// Whether kube-scheduler was then to evict victims there.
-        var awaitedVictims = false
         /// How many plans since the refusal did not contain the pod.
         var unseenCount = 0
     }
@@ -32,8 +30,6 @@ extension ExtenderView {
     /// Records whether the extender rejected all nodes for the pod. If so, kube-scheduler is asked to retry the pod
     /// once a plan has a node for it.
     package mutating func note(_ pod: PodKey, uid: String, isRefused: Bool) {
-        // A preemptor is refused again before kube-scheduler evicts for it, which needs no further retry.
-        if isRefused, self.refusals[uid]?.awaitedVictims == true { return }
         self.refusals[uid] = isRefused ? Refusal(pod: pod) : nil
     }
 
@@ -53,12 +49,10 @@ extension ExtenderView {
             }
             // A pod that is pinned to its node still needs kube-scheduler.
             if self.isFactByPod[pod], !self.unbound.contains(refusal.pod) { continue }
-            let node = self.plannedNode(of: pod) ?? self.plannedVictims(of: pod)?.node
+            let node = self.plannedNode(of: pod)
             let isFirst =
                 node == nil || !self.isGangMember(pod) || gangs.insert(self.state.groups.topGroupByPod[pod]).inserted
-            let awaitsVictims = self.plannedNode(of: pod) == nil
-            if let node, isFirst, node != refusal.recalledTo || awaitsVictims != refusal.awaitedVictims {
-                refusal.awaitedVictims = awaitsVictims
+            if let node, isFirst, node != refusal.recalledTo {
                 recalls.append(PodRecall(pod: refusal.pod, uid: uid, node: node))
                 refusal.recalledTo = node
             }

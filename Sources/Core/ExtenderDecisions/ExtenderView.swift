@@ -13,6 +13,8 @@ package struct ExtenderView: Sendable {
     var podByUID: [String: Int] = [:]
     var uids: [PodKey: String]
     private let keys: Set<PodKey>
+    /// Whether the control loop evicts for the pods that it places, so that kube-scheduler must not.
+    package let preempts: Bool
     /// Nil if no pod may be evicted.
     private let evictionLedger: EvictionLedger?
     let nodeTable: NodeNameTable
@@ -29,8 +31,6 @@ package struct ExtenderView: Sendable {
     var guardedNodes: NodeBitset
     /// Pods that wait for the capacity that is reserved for them.
     private var reserved: Set<Int> = []
-    /// Preemptors that wait for their victims to terminate, each with its preemption.
-    private var preemptionByPod: [Int: Preemption] = [:]
     /// By UID: the pods that the extender rejected on all nodes, and that kube-scheduler may have to retry
     /// (`ExtenderView+Recall.swift`).
     package internal(set) var refusals: [String: Refusal] = [:]
@@ -59,6 +59,7 @@ package struct ExtenderView: Sendable {
         (self.cycle, self.uids, self.keys) = (published.cycle, planned.uids, Set(snapshot.pods.map(\.key)))
         self.evictionLedger =
             published.isBlind ? nil : published.evictionLedger ?? EvictionLedger(budgets: snapshot.budgets)
+        self.preempts = published.preempts
         self.nodeTable = NodeNameTable(snapshot.nodes.lazy.map(\.name))
         self.isFactByPod = cluster.pods.map { $0.node != nil }
         self.unbound = published.unbound
@@ -70,10 +71,10 @@ package struct ExtenderView: Sendable {
             if let uid = self.uids[pod.key] { self.podByUID[uid] = index }
             if pod.standIn != nil, let node = self.state.node(of: index) { self.guardedNodes.insert(node) }
         }
-        self.note(planned, published.plan.preemptions)
+        self.note(planned)
     }
 
-    private mutating func note(_ planned: PlannedPods, _ preemptions: [Preemption]) {
+    private mutating func note(_ planned: PlannedPods) {
         let cluster = self.state.snapshot
         self.booked = Set(planned.booked.compactMap(cluster.podIndex))
         self.reserved = Set(planned.reserved.compactMap(cluster.podIndex))
@@ -81,12 +82,6 @@ package struct ExtenderView: Sendable {
             self.isFactByPod[pod] = false
             let isPromise = self.reserved.contains(pod) || self.isGangMember(pod) || cluster.pods[pod].takesPartOfDevice
             if isPromise, let node = self.state.node(of: pod) { self.guardedNodes.insert(node) }
-        }
-        for preemption in preemptions {
-            for pod in preemption.reservations.map(\.pod).compactMap(cluster.podIndex) where self.reserved.contains(pod)
-            {
-                self.preemptionByPod[pod] = preemption
-            }
         }
         self.state.expectLater(self.reserved.sorted(), true)
     }
@@ -260,10 +255,7 @@ package struct ExtenderView: Sendable {
     }
 
     /// Notes that the pod now has a node, so no capacity is reserved for it any longer.
-    mutating func forgetReservation(of pod: Int) {
-        self.preemptionByPod[pod] = nil
-        self.reserved.remove(pod)
-    }
+    mutating func forgetReservation(of pod: Int) { self.reserved.remove(pod) }
 
     // MARK: Prioritize
 
@@ -305,17 +297,6 @@ package struct ExtenderView: Sendable {
     }
 
     // MARK: Preempt
-
-    /// The planned victims for a single pod. Nil if there are none, or if any victim runs on a node other than the
-    /// pod's reserved node. kube-scheduler cannot evict such a victim, so Berth's controller does.
-    package func plannedVictims(of pod: Int) -> (node: NodeName, uids: [String])? {
-        guard self.evictionLedger != nil, let preemption = self.preemptionByPod[pod], preemption.group == nil,
-            let node = preemption.reservations.first?.node
-        else { return nil }
-        let uids = preemption.victims.compactMap { self.uids[$0] }.sorted()
-        let areThere = uids.allSatisfy { self.podByUID[$0].map { self.state.snapshot.pods[$0].node } == node }
-        return areThere && !uids.isEmpty && uids.count == preemption.victims.count ? (node, uids) : nil
-    }
 
     /// Whether the pod fits on the node without these victims. False if a victim is protected, or if the pod or a victim
     /// belongs to a gang: evicting a member would break its gang, and capacity for one member does not help a gang.

@@ -26,6 +26,8 @@ public struct PlannerConfiguration: Hashable, Sendable {
     package var buyableDevices: [BuyableDevices] = []
     /// Pods whose nomination Berth may not write. They reserve no nodes, because that would not hold.
     package var foreignPods: Set<PodKey> = []
+    /// Those of them for which Berth preempts, by its own rules. For the others, a plan predicts kube-scheduler.
+    package var extenderPods: Set<PodKey> = []
     /// Only these pods, and gangs of them, may preempt work that would end; nil for all. See `Plan.deferredPreemptors`.
     package var podsThatMayEndWork: Set<PodKey>?
     /// The step limit of the gangs' searches for victims in one plan; single pods have eight times as many. A step is one

@@ -105,7 +105,7 @@ struct PlanningCycle {
         var units: ArraySlice<DemandUnit> = units
         let withheld: [DemandUnit] = self.takeWithheld(from: &units)
         units = self.replacingStandIns(by: self.takingBoughtNodes(self.followingMoves(units)))
-        units = self.servingGuarantees(units, aheadOf: borrowers)
+        units = self.servingGuarantees(units, preemptors: self.bookFreedNodes(of: units), aheadOf: borrowers)
         for unit in withheld { self.keepRealReservation(of: unit) { $0 != .priority } }
         defer { for unit in withheld { self.keepRealReservation(of: unit) { $0 == .priority } } }
         let tiers = borrowers.admit(units, priority: priority) { !$0.ticket.outranksGuarantees && !self.isForeign($0) }
@@ -122,9 +122,7 @@ struct PlanningCycle {
             }
             var waiting: [DemandUnit] = []
             _ = self.lifting(lower) { cycle in
-                let (others, younger) = cycle.placingConfined(tier)
-                waiting = cycle.placedBeyondGuarantees(others)
-                for unit in younger { _ = cycle.reserveNodes(for: unit, becauseOf: .longWait) }
+                waiting = cycle.placingPreemptorsFirst(tier) { $0.placedBeyondGuarantees($1) }
                 return waiting.isEmpty
             }
             return waiting
@@ -132,8 +130,10 @@ struct PlanningCycle {
     }
 
     private mutating func placedBeyondGuarantees(_ units: ArraySlice<DemandUnit>) -> [DemandUnit] {
-        if self.rules.reserves || self.rules.policy.order != .size { return self.placedInOrder(units) }
-        let waiting = self.preempting(self.borrowing(self.packed(units)))
+        let (others, younger) = self.placingConfined(units)
+        defer { for unit in younger { _ = self.reserveNodes(for: unit, becauseOf: .longWait) } }
+        if self.rules.reserves || self.rules.policy.order != .size { return self.placedInOrder(others) }
+        let waiting = self.preempting(self.borrowing(self.packed(others)))
         self.explainReservedCapacity(to: waiting)
         return waiting
     }

@@ -29,6 +29,7 @@ extension PodState {
         var runTime = RunTime()
         var queueStanding = QueueStanding.waiting
         var mayBorrow = true
+        var hasPreempted: Bool = false
         var preemptionCount: UInt8 = 0
         var cardThousandths: Int32?
         var image: ImageID?

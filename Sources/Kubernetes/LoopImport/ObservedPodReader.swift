@@ -6,7 +6,7 @@ import Primitives
 package import SchedulingModel
 
 /// Reads from a pod's API object how Berth can place, evict and notify the pod.
-package struct ObservedPodReader {
+package struct ObservedPodReader: Sendable {
     package let configuration: BerthConfiguration
 
     package init(configuration: BerthConfiguration) { self.configuration = configuration }
@@ -123,6 +123,15 @@ package struct ObservedPodReader {
     /// Whether the pod names Berth as its scheduler, so that Berth binds it.
     package static func namesUs(_ pod: JSONValue) -> Bool {
         pod["spec"]?["schedulerName"]?.string == BerthConfiguration.bindingSchedulerName
+    }
+
+    /// For a pod about which a kube-scheduler asks the extender: whether the loop knows that, and has not pinned the pod.
+    package func isPlacedThroughExtender(_ pod: ManifestObject) -> Bool {
+        let name: String = pod.value["spec"]?["schedulerName"]?.string ?? "default-scheduler"
+        let pin: NodeName? = Self.pinnedNode(pod.value)
+        return self.configuration.extendedSchedulerNames.contains(name)
+            && (pin == nil
+                || pod.value["metadata"]?["annotations"]?[PlacementMarks.pinnedNode]?.string != pin?.rawValue)
     }
 
     /// The default scheduler has `managedResources`, so it asks only about pods that request an accelerator by name.

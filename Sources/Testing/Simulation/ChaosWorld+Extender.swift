@@ -136,22 +136,16 @@ extension ChaosWorld {
             ? "\(pod.state.key) passes the extender with \(placedCount) of at least \(group.minMember) members" : nil
     }
 
-    /// The victims that the extender accepts, by node. If the plan has chosen victims on one of the proposed nodes, the
-    /// result has only those victims. Otherwise it has the proposals that the extender accepts.
+    /// The victims that the extender accepts, by node.
     mutating func allowedVictims(
         of proposed: [NodeName: [ObservedPod]], for pod: ObservedPod
     ) -> [NodeName: [ObservedPod]] {
         guard self.asksExtender(pod), !proposed.isEmpty else { return proposed }
         guard let index = self.answeringReplica() else { return [:] }
         var allowed: [NodeName: [ObservedPod]] = [:]
-        let known = self.scheduler.view.pods.values
         self.replicas[index].extender.ask { view, _ in
-            guard let subject = view.pod(ofUID: pod.uid) else { return }
-            if let (node, uids) = view.plannedVictims(of: subject), proposed[node] != nil {
-                allowed[node] = known.filter { uids.contains($0.uid) }.sorted { $0.state.key < $1.state.key }
-            } else {
-                allowed = proposed.filter { view.fits(subject, on: $0.key, without: $0.value.map(\.uid)) }
-            }
+            guard !view.preempts || pod.isPinnedByUs, let subject = view.pod(ofUID: pod.uid) else { return }
+            allowed = proposed.filter { view.fits(subject, on: $0.key, without: $0.value.map(\.uid)) }
         }
         return allowed
     }

@@ -42,6 +42,8 @@ struct ObservedState: Sendable {
     /// Pods that another scheduler may bind to any node at any moment.
     private(set) var rivals: Set<PodKey> = []
     private(set) var rivalsThatCannotReserve: Set<PodKey> = []
+    /// Those of them for which Berth preempts.
+    private(set) var loneRivalsOfExtender: Set<PodKey> = []
     private(set) var launchers: Set<PodKey> = []
     /// Pods that are stalled, or that their controlling pod may be waiting for.
     private(set) var stalledOrAwaited: Set<PodKey> = []
@@ -147,6 +149,11 @@ struct ObservedState: Sendable {
             self.rivalsThatCannotReserve.insert(key)
         } else {
             self.rivalsThatCannotReserve.remove(key)
+        }
+        if let waiting, waiting.isRival, !waiting.mayReserve, waiting.isPreemptedForByBerth {
+            self.loneRivalsOfExtender.insert(key)
+        } else {
+            self.loneRivalsOfExtender.remove(key)
         }
         if let state = new?.state, state.stall != nil || state.isControlledByPod {
             self.stalledOrAwaited.insert(key)

@@ -133,7 +133,12 @@ struct PlannedCluster {
         if self.newNodeWaits.contains(state.key) { state.queueStanding = .awaitsNewNode }
         self.moves.apply(to: &state, self.view.now)
         if self.view.configuration.isPlacedByOthers(pod) || !pod.canUseNominatedNodes { state.mayBorrow = false }
-        if self.view.isPaused || self.preemptions.isPaused(state.key, self.view.now) { state.mayPreempt = false }
+        if self.view.isPaused || self.preemptions.isPaused(state.key, self.view.now)
+            || !self.view.configuration.plansVictims(for: pod)
+        {
+            state.mayPreempt = false
+        }
+        if self.preemptions.hasBegun(for: state.key) { state.hasPreempted = true }
         return state
     }
 }

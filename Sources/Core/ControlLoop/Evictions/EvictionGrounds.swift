@@ -55,9 +55,9 @@ struct EvictionGrounds {
             return self.view.boundMembers(of: gang).isEmpty || self.view.hasLostMinimum(gang)
         case .notStarted(let gang): return self.view.boundMembers(of: gang).contains { $0.stall?.isBeforeStart == true }
         case .preempted(let holder):
-            return self.awaitsVictims(holder)
+            return self.isNominated(holder)
                 && self.sparesGuarantees(evicting: self.victims(keys, of: reason), for: [holder])
-        case .overran(let holder): return self.awaitsVictims(holder)
+        case .overran(let holder): return self.isNominated(holder)
         case .aboveGuarantee(let holder):
             return self.isNominated(holder)
                 && self.areBorrowers(self.victims(keys, of: reason), for: .takeBack)
@@ -80,14 +80,6 @@ struct EvictionGrounds {
         self.holds.nominations[holder] != nil && self.view.pods[holder]?.state.node == nil
     }
 
-    private func awaitsVictims(_ holder: PodKey) -> Bool {
-        // Berth does not keep the nominations of single pods that kube-scheduler places.
-        self.isNominated(holder)
-            || self.view.pods[holder].map {
-                $0.mechanism == .scheduler && $0.state.group == nil && self.view.place(of: $0) == nil
-            } == true
-    }
-
     /// A failed call is repeated for one pod, but all victims count.
     private func victims(_ keys: [PodKey], of reason: EvictionReason) -> Set<PodKey> {
         Set(self.view.decisions.evictions.filter { $0.value == reason }.keys).union(keys)
@@ -102,10 +94,7 @@ struct EvictionGrounds {
             return true
         }
         let members: [ObservedPod] = self.view.gangs.gang(of: first.state).map(self.view.stayingMembers) ?? [first]
-        let foreign: Set<PodKey> = self.view.foreignPods
-        guard !members.contains(where: { $0.state.outranksGuarantees || foreign.contains($0.state.key) }) else {
-            return true
-        }
+        guard !members.contains(where: \.state.outranksGuarantees) else { return true }
         let (team, victims) = (policy.owner(of: first.state), victims())
         return !victims.contains { self.view.pods[$0].map { policy.mayGuarantee($0.state, against: team) } ?? false }
             || self.areBorrowers(victims, for: .preemption(by: team), after: earlier)

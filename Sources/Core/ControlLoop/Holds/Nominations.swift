@@ -98,9 +98,9 @@ struct Nominations: Sendable {
     /// - Pods that Berth places: always.
     /// - Pods pinned to a node: only to remove a nomination that would block capacity in vain, because it is to
     ///   another node, the pod's scheduler refuses the pod, or the pod has long been stuck.
-    /// - Gangs placed by a kube-scheduler that asks the extender: if Berth preempts. Without a nomination pods of lower
+    /// - Pods placed by a kube-scheduler that asks the extender: if Berth preempts. Without a nomination pods of lower
     ///   priority would take the capacity.
-    /// - Single pods placed by kube-scheduler: only if `nominations: planned` is configured, and only nominations that
+    /// - Other single pods placed by kube-scheduler: only if `nominations: planned` is configured, and only nominations that
     ///   Berth wrote.
     ///
     /// - Parameter before: The node that Berth had nominated for the pod.
@@ -114,8 +114,8 @@ struct Nominations: Sendable {
             return isStuck && !view.holdsPinnedNode(pod, view.now) || pod.state.nominatedNode != pod.pinnedNode
         }
         // If Berth does not preempt, the nominations that kube-scheduler wrote stay.
-        if pod.state.group != nil { return view.configuration.planner.preempts && pod.asksExtender }
-        return view.configuration.nominatesPlannedPods
+        if view.configuration.planner.preempts, pod.isPreemptedForByBerth { return true }
+        return view.configuration.nominatesPlannedPods && pod.state.group == nil
             && (self[pod.state.key] != nil
                 || before != nil && before == pod.state.nominatedNode)
     }

@@ -38,11 +38,7 @@ struct SpotAvoidance: Sendable {
             for member in members {
                 let isAtRisk = member.state.stopCost.peerLoss == .goesOn ? lonersAvoidSpot : avoidsSpot
                 let key = member.state.key
-                let isForeign =
-                    view.configuration.foreignPods.map {
-                        $0.contains(key) && !view.configuration.extenderPods.contains(key)
-                    }
-                    ?? member.isForeign
+                let isForeign: Bool = view.configuration.isForeign(member)
                 let avoids = (isAtRisk || self.anchors.contains(key)) && !isForeign && !self.excused.contains(key)
                 if avoids ? self.pods.insert(key).inserted : self.pods.remove(key) != nil { flipped.append(key) }
             }

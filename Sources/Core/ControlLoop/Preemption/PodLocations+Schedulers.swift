@@ -17,23 +17,23 @@ extension PodLocations {
         return self.cluster.rivalsThatCannotReserve
     }
 
-    /// Whether Berth, rather than kube-scheduler, evicts the victims. kube-scheduler preempts for the single pods that
-    /// it places, and asks the extender about the victims. But it cannot evict victims on other nodes or free DRA
-    /// devices, so Berth handles those cases.
-    ///
-    /// Berth preempts for gangs, unless a kube-scheduler that does not ask the extender places a member. That scheduler
-    /// would choose its own victims for each member, so both schedulers would evict pods.
+    /// Those of `foreignPods` for which Berth chooses the victims, because their kube-scheduler asks the extender.
+    var extenderPods: Set<PodKey> {
+        self.configuration.foreignPods == nil ? self.cluster.loneRivalsOfExtender : self.configuration.extenderPods
+    }
+
+    /// Whether Berth keeps the nodes and evicts the victims. For any other pod, the plan only follows kube-scheduler.
     func isCarriedOutByBerth(_ preemption: Preemption) -> Bool {
-        if preemption.group != nil {
-            return preemption.reservations.allSatisfy { reservation in
-                self.pods[reservation.pod].map { $0.mechanism != .scheduler || $0.asksExtender } ?? true
-            }
+        preemption.reservations.allSatisfy { self.pods[$0.pod]?.isPreemptedForByBerth ?? true }
+    }
+
+    /// The places of preemptors that now fit on their nominated nodes. The nominations last until kube-scheduler has bound them.
+    func awaitingBindings(in plan: Plan, _ nominations: Nominations, _ preemptions: Preemptions) -> [Assignment] {
+        guard !nominations.nodes.isEmpty, !self.cluster.rivals.isEmpty else { return [] }
+        return plan.assignments.filter {
+            nominations[$0.pod] == $0.node && preemptions.hasBegun(for: $0.pod)
+                && self.pods[$0.pod]?.mechanism == .scheduler
         }
-        guard let reservation = preemption.reservations.first,
-            let pod = self.pods[reservation.pod], pod.mechanism == .scheduler,
-            pod.state.constraints.deviceClaims.isEmpty
-        else { return true }
-        return preemption.victims.contains { self.pods[$0]?.state.node != reservation.node }
     }
 
     /// The planned nodes of single pods without a gate, which kube-scheduler places. If such a pod is nominated to a
@@ -50,8 +50,15 @@ extension ObservedPod {
     /// Whether a kube-scheduler places this waiting pod without Berth.
     package var isForeign: Bool { self.mechanism == .scheduler && !self.isPinnedByUs && !self.asksExtender }
 
-    /// False if the nomination of this waiting pod belongs to kube-scheduler. That holds for all pods that it places, except
-    /// the gangs for which it asks the extender: it preempts for single pods itself.
+    /// Whether Berth, and so not kube-scheduler, evicts for this waiting pod. That holds for the pods that Berth places:
+    /// through the gate, as their scheduler, or through the extender, which lets single pods without devices pass.
+    var isPreemptedForByBerth: Bool {
+        self.mechanism != .scheduler
+            || self.asksExtender && !self.isPinnedByUs && (self.state.group != nil || self.state.deviceCount > 0)
+    }
+
+    /// Whether the waiting pod may reserve nodes in the queue. Of the pods that kube-scheduler places, only the gangs of the
+    /// extender may. A nomination would hide a single pod from other autoscalers.
     package var mayReserve: Bool {
         self.mechanism != .scheduler || self.isPinnedByUs || self.asksExtender && self.state.group != nil
     }
@@ -62,6 +69,18 @@ extension ControlLoopConfiguration {
     var writesNominations: Bool {
         self.planner.preempts || self.nominatesReleases || self.nominatesPlannedPods
             || self.planner.queue.reserveAfterSeconds != nil
+    }
+
+    /// Whether a kube-scheduler places this waiting pod without Berth.
+    func isForeign(_ pod: ObservedPod) -> Bool {
+        self.foreignPods.map { $0.contains(pod.state.key) && !self.extenderPods.contains(pod.state.key) }
+            ?? pod.isForeign
+    }
+
+    /// Whether plans may count on evictions for this waiting pod. A controller cannot know those that kube-scheduler will
+    /// make, and other preemptors would wait for them. A dry run and `berth plan` show what could happen.
+    func plansVictims(for pod: ObservedPod) -> Bool {
+        pod.isPreemptedForByBerth || self.isDryRun || self.foreignPods != nil
     }
 
     /// Whether a kube-scheduler chooses the node of this waiting pod.

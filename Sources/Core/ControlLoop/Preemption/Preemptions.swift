@@ -47,6 +47,8 @@ struct Preemptions: Sendable {
         }
     }
 
+    func hasBegun(for pod: PodKey) -> Bool { self.pauses[pod] != nil }
+
     func isPaused(_ pod: PodKey, _ now: Instant) -> Bool { self.pauses[pod].map { $0.untilMillis > now } ?? false }
 
     /// Whether the preemptor has reached `preemptionLimit`. Berth then stops evicting pods for it.

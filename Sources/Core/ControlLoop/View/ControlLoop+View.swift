@@ -37,7 +37,7 @@ extension ControlLoop: PodLocations {
     /// The planner's configuration for the present cluster.
     var plannerConfiguration: PlannerConfiguration {
         var configuration = self.configuration.planner
-        configuration.foreignPods = self.foreignPods
+        (configuration.foreignPods, configuration.extenderPods) = (self.foreignPods, self.extenderPods)
         configuration.buyableDevices = self.cluster.buyableDevices
         configuration.podsThatMayEndWork = self.podsThatMayEndWork
         return configuration

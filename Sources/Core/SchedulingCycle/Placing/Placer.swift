@@ -252,16 +252,17 @@ package struct Placer: Sendable {
     /// - Parameters:
     ///   - now: Seconds since 1970; 0 if unknown.
     ///   - foreignPods: See `PlannerConfiguration.foreignPods`.
+    ///   - extenderPods: See `PlannerConfiguration.extenderPods`.
     ///   - buyableDevices: See `PlannerConfiguration.buyableDevices`.
     ///   - podsThatMayEndWork: See `PlannerConfiguration.podsThatMayEndWork`.
     /// - Throws: `RefusedPlan` as `Planner.plan` does. The workloads then wait for the next change.
     package mutating func place(
-        atSeconds now: Int64 = 0, foreignPods: Set<PodKey> = [], buyableDevices: [BuyableDevices] = [],
-        podsThatMayEndWork: Set<PodKey>? = nil
+        atSeconds now: Int64 = 0, foreignPods: Set<PodKey> = [], extenderPods: Set<PodKey> = [],
+        buyableDevices: [BuyableDevices] = [], podsThatMayEndWork: Set<PodKey>? = nil
     ) throws(RefusedPlan) -> Plan {
         var configuration = self.configuration
         (configuration.foreignPods, configuration.buyableDevices) = (foreignPods, buyableDevices)
-        configuration.podsThatMayEndWork = podsThatMayEndWork
+        (configuration.extenderPods, configuration.podsThatMayEndWork) = (extenderPods, podsThatMayEndWork)
         let rules = QueueRules(configuration, atSeconds: now)
         if self.nextOverdueSeconds ?? .max <= now { self.allowRevisions() }
         let (due, priorityLeft) = self.takeDue(rules)

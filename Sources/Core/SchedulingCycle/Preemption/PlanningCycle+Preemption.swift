@@ -12,6 +12,8 @@ struct PreemptionRecord {
     }
 
     var hasVictims = false
+    /// The preemptors that are booked on the nodes that they have freed, until their turn.
+    var bookedPods: [DemandUnit.Subject: [Int]] = [:]
     /// See `Plan.deferredPreemptors`.
     var deferredPods: [Int] = []
     /// Top-level groups that lose members. They get no new members in the same plan.
@@ -76,7 +78,7 @@ extension PlanningCycle {
         guard isNominated && self.reservations.hasLeavingPods || mayEvict || self.reservations.hasTerminatingPods else {
             return false
         }
-        let team: String? = rule.sparesGuarantees && !self.isForeign(unit) ? rule.owner : nil
+        let team: String? = rule.sparesGuarantees && self.preemptsByOwnRules(for: unit) ? rule.owner : nil
         let key = PreemptionRecord.Search(pod: RefusalKey(pods[0], &self.state), team: team, nodes: nodes)
         if !isNominated, case .pod = unit.subject, let fix = self.preemption.hopeless[key] {
             if let fix { self.explainer.setFix(fix, of: pods) }
@@ -114,13 +116,20 @@ extension PlanningCycle {
         return true
     }
 
+    /// False if kube-scheduler evicts for the unit. It knows neither guarantees nor pools.
+    func preemptsByOwnRules(for unit: DemandUnit) -> Bool {
+        !self.isForeign(unit) || self.configuration.extenderPods.contains(self.snapshot.pods[unit.pods[0]].key)
+    }
+
     /// Whether the unit fits once the leaving pods are gone.
     mutating func fitsLater(_ unit: DemandUnit, on nodes: NodeBitset?) -> Bool {
         self.reservations.looking(at: &self.state) { PreemptionSearch.fits(unit.subject, on: &$0, among: nodes) }
     }
 
     private func waitsForPurchase(_ unit: DemandUnit, sparing victims: [VictimUnit]) -> Bool {
-        guard let allowed = self.configuration.podsThatMayEndWork, !self.isForeign(unit) else { return false }
+        guard let allowed = self.configuration.podsThatMayEndWork, self.preemptsByOwnRules(for: unit) else {
+            return false
+        }
         let pods: [PodState] = self.snapshot.pods
         return unit.pods.contains { self.state.node(of: $0) == nil && !allowed.contains(pods[$0].key) }
             && victims.contains {

@@ -84,7 +84,7 @@ extension PlanningCycle {
         return places.map(\.pod)
     }
 
-    private mutating func release(kept pods: [Int]) {
+    mutating func release(kept pods: [Int]) {
         guard !pods.isEmpty else { return }
         self.reservations.cancel(pods, in: &self.state)
         self.explainer.forgetRefusals()

@@ -76,6 +76,11 @@ struct Reservations {
         }.isEmpty
     }
 
+    /// Reserves these places, all or none, if they are free once the leaving pods are gone.
+    mutating func reserveAfterLeavingPods(_ places: [(pod: Int, node: Int)], in state: inout SolverState) -> Bool {
+        self.reserve(places, awaiting: self.leaving.sorted(), in: &state)
+    }
+
     /// Reserves the capacity that the workload gets once the leaving pods and `victims` are gone.
     ///
     /// - Returns: The pods that got a reservation.

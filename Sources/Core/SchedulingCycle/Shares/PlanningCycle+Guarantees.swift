@@ -242,7 +242,7 @@ extension PlanningCycle {
 
     /// The rule for a preemption. Of other teams' work, a job evicts only what borrows.
     mutating func sparingGuarantees(_ rule: EvictionRule, _ unit: DemandUnit) -> EvictionRule {
-        guard rule.sparesGuarantees, !self.isForeign(unit) else { return rule }
+        guard rule.sparesGuarantees, self.preemptsByOwnRules(for: unit) else { return rule }
         var rule: EvictionRule = rule
         rule.excess = self.excess(for: .preemption(by: rule.owner))
         return rule

@@ -91,6 +91,12 @@ extension PodState {
         set { self.ownStorage().fields.mayBorrow = newValue }
     }
 
+    /// Whether Berth has evicted other pods for this pending one. Only the control loop sets this.
+    package var hasPreempted: Bool {
+        get { self.storage.fields.hasPreempted }
+        set { self.ownStorage().fields.hasPreempted = newValue }
+    }
+
     /// How many predecessors of the pod were evicted in a row, for any cause. Only the control loop sets this.
     package var preemptionCount: Int {
         get { Int(self.storage.fields.preemptionCount) }
