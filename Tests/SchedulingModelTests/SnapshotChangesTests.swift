@@ -57,6 +57,7 @@ struct SnapshotChangesTests {
         "nvlinkDomain": { $0.nvlinkDomain = "d" },
         "providerID": { $0.providerID = "aws:///i-1" },
         "isSpot": { $0.isSpot = true },
+        "isBeyondMonthlyLimit": { $0.isBeyondMonthlyLimit = true },
         "largeImages": { $0.largeImages = [ImageID("i")] },
         "endSeconds": { $0.endSeconds = 1 },
         "numa": {

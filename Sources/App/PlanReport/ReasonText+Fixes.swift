@@ -10,7 +10,7 @@ extension ReasonText {
         }
         return pending.fix.map { fix in
             let advice: String =
-                self.shareAdvice(fix, pending) ?? self.spotAdvice(fix, pending) ?? self.correction(fix, pending)
+                self.shareAdvice(fix, pending) ?? self.avoidanceAdvice(fix, pending) ?? self.correction(fix, pending)
                 ?? self.topologyWaitAdvice(fix, pending) ?? self.computeDomainAdvice(fix, pending)
                 ?? self.reclaimAdvice(fix, pending) ?? self.message(for: self.written(fix, pending))
             return self.smallerSubgroups(pending) + advice + self.scope(of: fix, pending)

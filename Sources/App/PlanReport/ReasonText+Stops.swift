@@ -37,19 +37,28 @@ extension ReasonText {
     }
 
     /// Replaces the advice to relax a node affinity that the pod does not have.
-    func spotAdvice(_ fix: Fix, _ pending: PendingPod) -> String? {
+    func avoidanceAdvice(_ fix: Fix, _ pending: PendingPod) -> String? {
         guard case .relaxConstraint(.nodeAffinityMismatch, _) = fix, let pod = self.pods([pending.pod]).first,
-            pod.constraints.avoidsSpot, pod.constraints.nodeSelector.isEmpty,
-            pod.constraints.requiredNodeAffinity == nil
+            pod.constraints.nodeSelector.isEmpty, pod.constraints.requiredNodeAffinity == nil
         else { return nil }
+        if self.waitsForNextMonth(pod) { return "raise capacity.maxUSDPerMonth, or wait for the next month" }
+        guard pod.constraints.avoidsSpot else { return nil }
         return "select spot nodes with a nodeSelector" + (pod.stopCost.advice.map { ", or \($0)" } ?? "")
     }
 
-    /// Why the pod takes no spot node; nil if it may, or if no node is refused for that.
-    func spotAvoidance(_ pending: PendingPod) -> String? {
+    private func waitsForNextMonth(_ pod: PodState) -> Bool {
+        pod.constraints.avoidsPaidNodes && self.snapshot.nodes.contains(where: \.isBeyondMonthlyLimit)
+    }
+
+    /// Why Berth keeps the pod off paid or spot nodes; nil if it does not, or if no node is refused for that.
+    func avoidance(_ pending: PendingPod) -> String? {
         guard pending.reason == .nodeAffinityMismatch || pending.evidence.nodesByReason[.nodeAffinityMismatch] != nil,
-            let pod = self.pods([pending.pod]).first, pod.constraints.avoidsSpot
+            let pod = self.pods([pending.pod]).first
         else { return nil }
+        if self.waitsForNextMonth(pod) {
+            return "bought nodes take no new jobs, because the month's limit is reached (capacity.maxUSDPerMonth)"
+        }
+        guard pod.constraints.avoidsSpot else { return nil }
         if pod.isAnchor {
             return "one replica of its service stays off spot nodes, because the cloud has reclaimed some lately"
         }

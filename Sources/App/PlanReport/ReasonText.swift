@@ -136,13 +136,13 @@ struct ReasonText: Sendable {
         let hardware = self.brokenHardware(pending) + refusals
         let partial = self.partialFit(pending, in: gang)
         var (cause, details) = (partial ?? self.reasonAlone(pending, in: gang), waitsForTurn ? refusals : hardware)
-        if let spot = self.spotAvoidance(pending) {
+        if let avoided = self.avoidance(pending) {
             let isOnlyCause =
                 pending.reason == .nodeAffinityMismatch
                 && self.pods([pending.pod]).allSatisfy {
                     $0.constraints.nodeSelector.isEmpty && $0.constraints.requiredNodeAffinity == nil
                 }
-            cause = isOnlyCause ? spot : "\(cause); \(spot)"
+            cause = isOnlyCause ? avoided : "\(cause); \(avoided)"
         }
         // If repairs would let the pod start, the shortage is only a consequence.
         if case .relaxConstraint(let code, _)? = pending.fix, [.nodeUnhealthy, .kubeletRefused].contains(code),

@@ -49,6 +49,7 @@ public struct ControlLoop: Sendable {
     var deadNodes: DeadNodes = DeadNodes()
     var marketRecord: MarketRecord = MarketRecord()
     var monthlyLimit: MonthlyLimit
+    var spentMonth: SpentMonth = SpentMonth()
     var taintWrites = TaintWrites()
     var checkpointMarks = CheckpointMarks()
     // The parts that decide about capacity. Each reads a `ClusterView`, and returns commands or proposals.

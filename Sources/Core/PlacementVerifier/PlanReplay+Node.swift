@@ -50,7 +50,8 @@ extension PlanReplay {
     }
 
     static func allows(_ constraints: SchedulingConstraints, _ node: NodeState) -> Bool {
-        !(constraints.avoidsSpot && node.isSpot) && Self.specAllows(constraints, node)
+        !(constraints.avoidsSpot && node.isSpot) && !(constraints.avoidsPaidNodes && node.isBeyondMonthlyLimit)
+            && Self.specAllows(constraints, node)
     }
 
     /// Whether the node matches nodeSelector and required node affinity.

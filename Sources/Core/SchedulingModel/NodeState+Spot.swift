@@ -5,6 +5,12 @@ extension NodeState {
         set { if newValue != self.isSpot { self.ownStorage().fields.isSpot = newValue } }
     }
 
+    /// Whether Berth pays for the machine, and the month's limit is reached. Only the control loop sets this.
+    package var isBeyondMonthlyLimit: Bool {
+        get { self.storage.fields.isBeyondMonthlyLimit }
+        set { self.ownStorage().fields.isBeyondMonthlyLimit = newValue }
+    }
+
     /// Whether a pool has bought the machine at the full price.
     package var isBoughtOnDemand: Bool {
         !self.isSpot && self.labels[NodePool.label] != nil && self.labels["karpenter.sh/capacity-type"] != "reserved"

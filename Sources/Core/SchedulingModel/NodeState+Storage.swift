@@ -12,6 +12,7 @@ extension NodeState {
         var providerID: String?
         var refusesDisruption = false
         var isSpot = false
+        var isBeyondMonthlyLimit: Bool = false
         var isHiddenFromKarpenter = false
         var creationSeconds: Int64 = 0
         var notReadySinceSeconds: Int64 = 0

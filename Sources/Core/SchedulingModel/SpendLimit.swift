@@ -23,6 +23,9 @@ public struct SpendLimit: Hashable, Sendable {
         self.maxPerHourMicroUSD = maxPerHourMicroUSD
     }
 
+    /// Whether this is the month's limit, and nothing is known to be left of it.
+    package var isSpent: Bool { self.scope == .month && self.maxPerHourMicroUSD <= 0 && !self.isSpendingUnknown }
+
     /// How many more machines of this price the limit allows. A machine that is already paid for is always allowed.
     package func allowedCount(atPrice price: Int64) -> Int {
         guard price > 0 else { return .max }

@@ -145,7 +145,7 @@ extension ControlLoop {
         self.evictions.podLeft(pod.state.key)
         if pod.state.node != nil { self.holds.noteStop(of: pod.state, in: self.gangs.gang(of: pod.state), self.now) }
         self.extenderBookings.noteStop(of: pod.state, self.gangs)
-        self.moves.history.noteStop(of: pod, self.view)
+        self.moves.history.noteStop(of: pod, hasSucceeded: self.holds.succeeded.contains(pod.state.key), self.view)
         if pod.replica != nil { self.lostReplicas.noteStop(of: pod, self.view) }
     }
 

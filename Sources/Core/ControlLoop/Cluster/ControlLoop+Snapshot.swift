@@ -14,6 +14,9 @@ extension ControlLoop {
             atSeconds: self.configuration.wallTime(at: now).seconds)
         for group in waiting { self.kept.noteChange(of: group) }
         self.notePodsChangedWithoutEvent(now)
+        for pod in self.spentMonth.review(since: self.kept, restarted: decided.restartedGangs, view) {
+            self.kept.noteChange(of: pod)
+        }
         if self.hasPools, !self.isPaused {
             self.emptyMachines.review(since: self.kept, decided, offSpot: self.spotAvoidance.pods, view)
             decided.avoidedNodes = self.emptyMachines.avoided
@@ -23,7 +26,7 @@ extension ControlLoop {
         }
         let planned: PlannedCluster = PlannedCluster(
             view: view, decided: decided, unsettledGroups: self.kept.unsettledGroups,
-            topologyWaits: self.topologyWaits, spotAvoidance: self.spotAvoidance,
+            topologyWaits: self.topologyWaits, spotAvoidance: self.spotAvoidance, spentMonth: self.spentMonth,
             newNodeWaits: self.newNodeWaits, moves: self.moves.forGangs,
             preemptions: self.preemptions)
         return self.kept.update(to: planned)
@@ -45,6 +48,7 @@ extension ControlLoop {
         var facts = DecidedFacts(time: now)
         facts.endSecondsByMachine = self.launches.table.endSecondsByMachine
         facts.spotMachines = self.launches.table.spotMachines
+        facts.nodesBeyondMonthlyLimit = view.nodesBeyondMonthlyLimit
         let gathering = self.gathering.review(view)
         facts.gatheringGroups = gathering
         facts.pods = self.pinned.podsToCompare(now).union(self.decisions.refusals.keys).union(self.preemptions.pods)

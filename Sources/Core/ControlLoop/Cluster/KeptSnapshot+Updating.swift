@@ -82,6 +82,7 @@ extension KeptSnapshot {
             if let state { changes.pods.append(state) } else { changes.removedPods.append(key) }
         }
         var nodes = self.changedNodes.union(before.closedNodes).union(decided.closedNodes)
+        nodes.formUnion(decided.nodesBeyondMonthlyLimit.symmetricDifference(before.nodesBeyondMonthlyLimit))
         let (ends, formerEnds) = (decided.endSecondsByMachine, before.endSecondsByMachine)
         if ends != formerEnds {
             let machines = (Array(ends.keys) + formerEnds.keys).filter { ends[$0] != formerEnds[$0] }

@@ -67,6 +67,7 @@ struct DecidedFacts {
     var hiddenNominees: Set<PodKey> = []
     var endSecondsByMachine: [MachineID: Int64] = [:]
     var spotMachines: Set<MachineID> = []
+    var nodesBeyondMonthlyLimit: Set<NodeName> = []
     /// Leaf groups (groups without subgroups) whose member pods may still be being created.
     var gatheringGroups: Set<PodGroupKey> = []
     /// Nodes that are being scaled down or are interrupted. They get no new pods, even before the watch shows their

@@ -11,6 +11,7 @@ struct PlannedCluster {
     let unsettledGroups: UnsettledGroups
     let topologyWaits: TopologyWaits
     let spotAvoidance: SpotAvoidance
+    let spentMonth: SpentMonth
     let newNodeWaits: NewNodeWaits
     let moves: MovesForGangs
     let preemptions: Preemptions
@@ -41,6 +42,7 @@ struct PlannedCluster {
         if !self.decided.spotMachines.isEmpty, node.machine.map(self.decided.spotMachines.contains) == true {
             node.isSpot = true
         }
+        if self.decided.nodesBeyondMonthlyLimit.contains(node.name) { node.isBeyondMonthlyLimit = true }
         guard self.decided.closedNodes.contains(node.name), !node.taints.contains(.scaleDown) else { return node }
         node.taints.append(.scaleDown)
         return node
@@ -70,7 +72,11 @@ struct PlannedCluster {
             (state.queueStanding, state.creationSeconds) = (.resumes, min(since, state.creationSeconds))
         }
         if state.node == nil, let loss = self.decided.lostReplicas[state.key] { state.replica?.loss = loss }
-        if state.node == nil, self.spotAvoidance.pods.contains(state.key) { state.constraints.avoidsSpot = true }
+        // A paused Berth would buy no other machine for an anchor.
+        if state.node == nil, self.spotAvoidance.pods.contains(state.key), !self.view.isPaused || state.replica == nil {
+            state.constraints.avoidsSpot = true
+        }
+        if state.node == nil, self.spentMonth.newJobs.contains(state.key) { state.constraints.avoidsPaidNodes = true }
         if state.node == nil, let nodes = self.decided.avoidedNodes[state.key] { state = state.avoiding(nodes) }
         self.decided.probation.restrict(&state, in: self.view.groups)
         state.markRefused(ifAmong: self.decided.pausedControllers)

@@ -14,8 +14,8 @@ struct Holds: Sendable {
     private var successors: [StandIn: [Successor]] = [:]
     /// The gangs for which places are kept, and none of whose members has stopped since.
     private var awaitedMoves: Set<PodGroupKey> = []
-    /// The members that have succeeded, until the next review.
-    private var succeeded: Set<PodKey> = []
+    /// The pods that have succeeded, until the next review.
+    private(set) var succeeded: Set<PodKey> = []
     /// The moves that were recalled since the last review.
     private var recalled: Set<StandIn> = []
     /// The launches that wait for the pods of the nodes that they replace.
@@ -72,8 +72,8 @@ struct Holds: Sendable {
     /// A pod that has succeeded gets no successor, and its gang needs one member less.
     mutating func noteSuccess(of pod: ObservedPod, in gang: PodGroupKey?) {
         self.cancelMove(of: pod.state, in: gang)
-        guard let gang else { return }
         self.succeeded.insert(pod.state.key)
+        guard let gang else { return }
         if let count = self.crashed.awaitedCounts[gang] { self.crashed.awaitedCounts[gang] = max(1, count - 1) }
     }
 

@@ -35,7 +35,7 @@ struct Spares: Hashable, Sendable {
             return Spares()
         }
         let requests = view.groups.values.filter { $0.spareNodes > 0 }.compactMap { Request($0, view) }
-        let closed = view.closedNodes()
+        let closed = view.closedNodes().union(view.nodesBeyondMonthlyLimit)
         var spares = Spares()
         spares.standIns = self.standIns.filter { spare in
             guard let gang = spare.standIn?.workload.gang, !requests.contains(where: { $0.gang.key == gang }) else {

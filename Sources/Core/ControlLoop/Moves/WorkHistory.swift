@@ -75,7 +75,7 @@ package struct WorkHistory: Hashable, Sendable {
 
     /// Call it once, when the pod begins to terminate or is gone. Every eviction counts as a loss, because a standby
     /// replica cannot tell their causes apart.
-    mutating func noteStop(of pod: ObservedPod, _ view: ClusterView) {
+    mutating func noteStop(of pod: ObservedPod, hasSucceeded: Bool, _ view: ClusterView) {
         guard let node = pod.state.node else { return }
         let reason: EvictionReason? = view.decisions.evictions[pod.state.key]
         let isEvicted: Bool = reason != nil || pod.wasEvicted
@@ -88,7 +88,13 @@ package struct WorkHistory: Hashable, Sendable {
         // The successor does not rest, because it may have to return to spot.
         if losesNode { self.lastMoves[StandIn.Workload(of: pod.state, view.gangs)] = nil }
         let losesRun: Bool = pod.state.stopCost.kind == .repeats && (losesNode || isMoved)
-        guard isEvicted || losesRun else { return }
+        guard isEvicted || losesRun else {
+            // The successor inherits no loss, but `SpentMonth` must tell it from a new job.
+            if !hasSucceeded, pod.isRecreated, pod.replica == nil, view.hasMonthlyLimit {
+                self.expected[pod.state.controller, default: []].append(Losses(atSeconds: view.wallSeconds))
+            }
+            return
+        }
         var state: PodState = pod.state
         self.apply(to: &state)
         var losses: Losses = Losses(atSeconds: view.wallSeconds)

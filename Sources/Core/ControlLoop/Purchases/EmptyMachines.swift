@@ -257,7 +257,8 @@ extension ClusterView {
         self.configuration.foreignPods?.contains(pod.state.key) == false || pod.mechanism != .scheduler
     }
 
-    fileprivate func usesDevices(_ gang: PodGroupKey) -> Bool {
+    /// Whether a member with devices has a node.
+    func usesDevices(_ gang: PodGroupKey) -> Bool {
         self.stayingMembers(of: gang).contains { $0.state.usesDevices && self.place(of: $0) != nil }
     }
 

@@ -32,7 +32,7 @@ struct MonthlyLimit: Sendable {
         return self.configured.lazy.flatMap(\.spendLimits).first { $0.scope == .month }?.maxPerHourMicroUSD
     }
 
-    /// The pools with what is left for the month.
+    /// The pools with what is left for the month. Once that is nothing, they keep no paid node without work.
     var pools: [NodePool] {
         guard let limit = self.limitMicroUSD else { return self.configured }
         return self.configured.map { pool in
@@ -40,6 +40,11 @@ struct MonthlyLimit: Sendable {
             for index in pool.spendLimits.indices where pool.spendLimits[index].scope == .month {
                 pool.spendLimits[index].maxPerHourMicroUSD = max(0, limit - self.deductedMicroUSD)
                 pool.spendLimits[index].isSpendingUnknown = self.record == nil
+            }
+            if pool.spendLimits.contains(where: \.isSpent),
+                pool.offerings.contains(where: { $0.pricePerHourMicroUSD > 0 })
+            {
+                (pool.minNodes, pool.warmNodes, pool.schedules) = (0, 0, [])
             }
             return pool
         }

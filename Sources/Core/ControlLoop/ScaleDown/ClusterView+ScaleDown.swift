@@ -45,8 +45,15 @@ extension ClusterView {
     /// How long the bought node must have been empty before it is scaled down.
     ///
     /// An on-demand node does not wait for new work if that work could get a spot node. The delay of a Karpenter
-    /// NodePool also applies if it is shorter than Berth's default.
+    /// NodePool also applies if it is shorter than Berth's default. Once the month's limit is reached, no node waits longer
+    /// than that default.
     func idleMillis(of name: NodeName) -> Int64 {
+        let usual: Int64 = self.configuredIdleMillis(of: name)
+        let isPaid: Bool = self.isMonthSpent && self.nodes[name].flatMap(self.claim)?.offering.capacityType != .reserved
+        return isPaid ? min(usual, ControlLoopConfiguration().idleMillis) : usual
+    }
+
+    private func configuredIdleMillis(of name: NodeName) -> Int64 {
         let delay = self.poolDelayMillis(of: name)
         if delay > 0, let pool = self.pool(of: name), pool.launchesFailLate, pool.isBesideAutoscaler,
             self.configuration.idleMillis <= ControlLoopConfiguration().idleMillis
