@@ -13,7 +13,7 @@ extension PlanReport {
         self.warnings.insert(PlanWarning(code: Self.pauseCode, message: Self.pauseMessage), at: 0)
         (self.reasons.isPaused, self.reasons.isBuyingPaused) = (true, hasPools)
         for pod in pods {
-            self.hiddenPods[pod] = "Berth is paused, so it evicts nothing and gets no new node for the pod"
+            self.hiddenPods[pod] = "Berth is paused, so it evicts and buys nothing for the pod"
         }
     }
 }

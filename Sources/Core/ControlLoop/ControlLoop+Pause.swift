@@ -2,8 +2,8 @@ import SchedulingModel
 
 /// The operator's brake.
 extension ControlLoop {
-    /// Whether an operator has paused Berth. The loop then begins no eviction, move, purchase or deletion, and asks no other
-    /// autoscaler for nodes. It still places pods, evicts those of reclaimed nodes, and completes the eviction of a gang
+    /// Whether an operator has paused Berth. The loop then begins no eviction, move, purchase or deletion, and asks another
+    /// autoscaler for nodes only for services. It still places pods, evicts those of reclaimed nodes, and completes the eviction of a gang
     /// that has lost a member to it.
     package var isPaused: Bool { self.cluster.isPaused }
 

@@ -18,7 +18,7 @@ extension PlanReport {
         statuses: [PodKey: PlaceholderStatus]? = nil,
         object: (ManifestObject.Key) -> ManifestObject?
     ) {
-        guard let autoscaler, !self.isPaused else { return }
+        guard let autoscaler, !self.isPaused || statuses != nil else { return }
         let all: [PodKey: PlaceholderStatus] = statuses ?? self.expectedStatuses(autoscaler, configuration, object)
         for (status, pods) in Dictionary(grouping: all.sorted { $0.key < $1.key }, by: \.value).sorted(by: {
             $0.value[0].key < $1.value[0].key

@@ -121,7 +121,7 @@ struct Cleanups: Sendable {
     mutating func forget(_ pod: PodKey) { self.costPauses[pod] = nil }
 
     private static func holds(_ need: Need, _ view: ClusterView) -> Bool {
-        if view.isPaused, case .handOver = need.kind { return false }
+        if view.isPaused, case .handOver = need.kind, need.pod.replica == nil { return false }
         let key = need.pod.state.key
         return view.decisions[key] == nil && view.pods[key]?.saysTheSame(as: need.pod) == true
             && need.heldUp.map { view.pods[$0]?.schedulingGroup != nil } != false

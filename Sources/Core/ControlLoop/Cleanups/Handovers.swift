@@ -6,6 +6,8 @@ import SchedulingModel
 ///
 /// A gate cannot be put back, and kube-scheduler knows neither Berth's holds nor its budgets. So a pod keeps its gate if it could
 /// bypass one of them. A gang always does, because it would start in part. Such work gets `Placeholders`.
+///
+/// In a pause Berth buys nothing, so the autoscaler gets all replicas, whatever Berth's pools and limits are. Jobs wait.
 struct Handovers {
     private let autoscaler: OtherAutoscaler
     private let view: ClusterView
@@ -15,7 +17,7 @@ struct Handovers {
     /// - Parameter purchases: Nil if the survey has not decided what to buy.
     /// - Complexity: A pass over the nodes for each different demand of the candidates.
     func pods(in plan: Plan, after purchases: PurchasePlan?) -> Set<PodKey> {
-        guard !self.view.isBlind, !self.view.isPaused, !plan.pending.isEmpty, !self.isOutOfMoney(purchases) else {
+        guard !self.view.isBlind, !plan.pending.isEmpty, self.view.isPaused || !self.isOutOfMoney(purchases) else {
             return []
         }
         let unfit = Set(
@@ -23,7 +25,9 @@ struct Handovers {
         )
         let candidates = plan.pending.compactMap { pending -> PodState? in
             guard self.isSingle(pending), pending.reason.isForLackOfNodes, let pod = self.view.pods[pending.pod],
-                pod.mechanism == .gate, self.view.templates.pools.isEmpty || unfit.contains(pending.pod),
+                pod.mechanism == .gate,
+                self.view.isPaused
+                    ? pod.replica != nil : self.view.templates.pools.isEmpty || unfit.contains(pending.pod),
                 !pod.state.asksForShare, !self.view.placeholders.covers(pod.state, self.view),
                 self.autoscaler.mayServe(pod.state)
             else { return nil }

@@ -3,6 +3,7 @@ import SchedulingCycle
 import SchedulingModel
 
 /// The waiting work of one plan that another autoscaler may serve but does not see, and the placeholders that would show it.
+/// In a pause, that is only the replicas of services.
 struct HiddenWork {
     /// Whether Berth can buy the nodes itself.
     enum Purchase {
@@ -53,7 +54,9 @@ struct HiddenWork {
             }
             // A launcher or a head may be meant for an existing node.
             let workers: [PodState] = pods.contains(where: \.usesDevices) ? pods.filter(\.usesDevices) : pods
-            guard workers.contains(where: autoscaler.mayServe) else { continue }
+            guard workers.contains(where: autoscaler.mayServe), !view.isPaused || workers[0].replica != nil else {
+                continue
+            }
             let lacksNodes: Bool = pending.allSatisfy {
                 if case .waitForTermination? = $0.fix {
                     false
@@ -77,7 +80,7 @@ struct HiddenWork {
     }
 
     private func purchase(for pod: PodState, _ unserved: UnservedPod?) -> Purchase {
-        guard !self.view.templates.pools.isEmpty else { return .impossible }
+        guard !self.view.templates.pools.isEmpty, !self.view.isPaused else { return .impossible }
         guard let unserved, unserved.fullPools.isEmpty else { return .possible }
         if [.noOfferingFits, .needsNoAccelerator].contains(unserved.reason) { return .impossible }
         // The autoscaler knows neither a pool's limit nor who avoids spot. A lost replica cannot spare a turn.
@@ -89,7 +92,7 @@ struct HiddenWork {
 
     /// Why the workload gets no placeholders. If it gets them, it counts against its guarantee from now on.
     mutating func obstacle(to load: Workload) -> String? {
-        let limitsSpending: Bool = self.view.configuration.limitsSpending
+        let limitsSpending: Bool = self.view.configuration.limitsSpending && !self.view.isPaused
         if let text = self.autoscaler.obstacle(toPlaceholdersFor: load.pods, limitsSpending: limitsSpending) {
             return text
         }

@@ -78,7 +78,7 @@ struct Placeholders: Sendable {
         guard let existing, !view.isBlind || view.isPaused else { return }
         let before: [Placeholder.Work: Record]? = self.records
         (self.records, self.statuses, self.givenUp) = ([:], [:], self.givenUp.filter { $0.value > view.now })
-        guard var hidden, !view.isPaused else { return }
+        guard var hidden, !view.isBlind else { return }
         var count: Int = 0
         for load in hidden.workloads {
             var record: Record = before?[load.work] ?? Record()
