@@ -47,4 +47,26 @@ struct FixRuleTests {
         ])
         #expect(plan.table.contains("member s-0 cannot run in rack r1: the pod requires a node with pool=cpu"))
     }
+
+    @Test("an equal gang of another team is told about its own member")
+    func equalGang() {
+        let sets: [String] = ["one", "two"].map { team in
+            """
+            apiVersion: leaderworkerset.x-k8s.io/v1
+            kind: LeaderWorkerSet
+            metadata: {name: \(team), namespace: \(team), annotations: {berth.dev/topology-required: rack}}
+            spec:
+              leaderWorkerTemplate:
+                size: 2
+                leaderTemplate: {spec: {nodeSelector: {pool: cpu}, containers: [{name: c, image: x}]}}
+                workerTemplate: {spec: {containers: [{name: c, image: x, resources: {limits: {nvidia.com/gpu: 8}}}]}}
+            """
+        }
+        let nodes: [String] = [
+            SmallPlan.machine("nvidia.com/gpu: 8", metadata: "labels: {rack: r1}"),
+            SmallPlan.machine("", name: "b", metadata: "labels: {pool: cpu}"),
+        ]
+        let table: String = SmallPlan(nodes + sets).table
+        #expect(table.contains("member one-0 cannot run") && table.contains("member two-0 cannot run"), "\(table)")
+    }
 }

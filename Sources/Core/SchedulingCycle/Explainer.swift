@@ -24,6 +24,7 @@ struct Explainer {
 
     private struct GangRefusal {
         let top: Int
+        let pods: [Int]
         /// Positions in `answers`, in the order of the members.
         let answers: [Int]
     }
@@ -136,7 +137,7 @@ struct Explainer {
         for (pods, explanation) in answers { self.note(pods, isUndecided ? Self.undecided(explanation) : explanation) }
         guard let key else { return }
         self.knownGangRefusals[key] = GangRefusal(
-            top: group, answers: pods.compactMap { self.explanationNumber(of: $0) })
+            top: group, pods: pods, answers: pods.compactMap { self.explanationNumber(of: $0) })
     }
 
     /// Gives each member the explanation of the same member of an equal gang.
@@ -144,12 +145,16 @@ struct Explainer {
         let tree = self.onFacts.search.state.groups
         var own: [Int: Int] = [:]
         for answer in Set(known.answers).sorted() {
-            guard let subgroup = self.answers[answer].evidence.subgroup else { continue }
+            var explanation = self.answers[answer]
+            let (subgroup, member) = (explanation.evidence.subgroup, explanation.evidence.excludedMember?.pod)
+            guard subgroup != nil || member != nil else { continue }
             let pair = zip(tree.subtree(of: known.top), tree.subtree(of: top)).first {
                 tree.groups[$0.0].key == subgroup
             }
-            var explanation = self.answers[answer]
             explanation.evidence.subgroup = pair.map { tree.groups[$0.1].key }
+            if let same = zip(known.pods, pods).first(where: { self.snapshot.pods[$0.0].key == member }) {
+                explanation.evidence.excludedMember?.pod = self.snapshot.pods[same.1].key
+            }
             own[answer] = self.answers.count
             self.answers.append(explanation)
         }
