@@ -28,6 +28,8 @@ struct PageAccessTests {
             }
             let rule: JSONTree = ["apiGroups": [""], "resources": ["pods"], "verbs": ["list"]]
             try await self.create(Self.rbac, "clusterroles", ["metadata": ["name": "lister"], "rules": [rule]])
+            let scraping: JSONTree = ["nonResourceURLs": ["/metrics"], "verbs": ["get"]]
+            try await self.create(Self.rbac, "clusterroles", ["metadata": ["name": "scraper"], "rules": [scraping]])
         }
 
         private static let rbac = "rbac.authorization.k8s.io/v1"
@@ -52,12 +54,12 @@ struct PageAccessTests {
         }
 
         /// The token of a new service account that may list the pods of a namespace, or else of all.
-        func token(_ name: String, listingIn namespace: String?) async throws -> String {
+        func token(_ name: String, listingIn namespace: String?, role: String = "lister") async throws -> String {
             let metadata: JSONTree = ["name": .string(name)]
             try await self.create("v1", "serviceaccounts", ["metadata": metadata], in: "ml")
             let binding: JSONTree = [
                 "metadata": metadata,
-                "roleRef": ["apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "lister"],
+                "roleRef": ["apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": .string(role)],
                 "subjects": [["kind": "ServiceAccount", "name": .string(name), "namespace": "ml"]],
             ]
             try await self.create(
@@ -110,7 +112,7 @@ struct PageAccessTests {
         }
     }
 
-    @Test("probes and metrics are open; the rest needs port-forward, or the right to list the pods in question")
+    @Test("probes and metrics always answer; the rest needs port-forward, or the right to list the pods in question")
     func statuses() async throws {
         let world = try await World()
         let tokens = [
@@ -145,10 +147,10 @@ struct PageAccessTests {
     }
 
     @Test(
-        "a reader of one namespace learns the owners of the workloads ahead, and not their names",
+        "a reader of one namespace learns the number of the workloads ahead, and not their names or owners",
         arguments: [
-            ("/explain/ml/p", "reserved for a workload of web, which"),
-            ("/explain/ml/p", "ahead     1 workload of web"),
+            ("/explain/ml/p", "reserved for a workload of another namespace, which"),
+            ("/explain/ml/p", "ahead     a workload of another namespace"),
             ("/queue.json?namespace=ml", "ml/g"),
         ])
     func namesAhead(target: String, words: String) async throws {
@@ -164,8 +166,24 @@ struct PageAccessTests {
                 texts.append(String(decoding: bytes, as: UTF8.self))
             }
             #expect(texts.first?.contains(words) == true, "\(texts)")
-            #expect(texts.map { $0.contains("web/") } == [false, true], "\(texts)")
+            #expect(texts.map { $0.contains("web") } == [false, true], "\(texts)")
         }
+    }
+
+    @Test("berth explain tells an administrator for whom a job was stopped, from Berth's own record")
+    func stopsForAdministrator() async throws {
+        let world = try await World()
+        try await world.client.create(
+            ["metadata": ["name": "berth-system"]], in: ResourcePath(apiVersion: "v1", plural: "namespaces"))
+        let stop: String =
+            #"[{"time":1000,"kind":"evicted","subjects":["ml/gone-0"],"reason":"a higher priority","#
+            + #""namespace":"ml","workload":"gone","receiver":"web/urgent"}]"#
+        try await world.client.create(
+            ["metadata": ["name": "berth-controller-activity"], "data": ["entries": .string(stop)]],
+            in: ResourcePath(apiVersion: "v1", plural: "configmaps", namespace: "berth-system"))
+        let request: PlanRun.Request = PlanRun.Request(explain: "job/gone", explainNamespace: "ml", atSeconds: 2000)
+        let response: CommandResponse = try await LivePlan(run: PlanRun(request: request)).respond(from: world.client)
+        #expect(response.standardOutput.contains("went to  web/urgent"), "\(response)")
     }
 
     @Test("the pages stay closed if the controller may not check tokens")

@@ -80,6 +80,17 @@ struct StuckPodTests {
         #expect(detail.contains("needs 2 bound pods and has 1"))
     }
 
+    @Test("its tenant is not told the name of another team's pod on that node")
+    func foreignHolder() throws {
+        var rival: ObservedPod = Self.rival
+        rival.state.key = PodKey(namespace: "secret", name: "web")
+        var loop: ControlLoop = Self.leader([Self.pod("g-0", bound: "n1"), Self.pod("g-1", pinned: "n2"), rival])
+        #expect(Self.evictions(&loop, untilMillis: 60_000).isEmpty)
+        let evidence: Evidence = try #require(Self.pending(loop, "g-1")).evidence
+        #expect(evidence.detail?.contains("the node runs secret/web;") == true)
+        #expect(evidence.tenantDetail?.contains("the node runs pods of other namespaces;") == true)
+    }
+
     @Test("a pod without a controller whose node was deleted gets advice that its user can follow")
     func lostNode() throws {
         let loop = Self.leader([Self.pod("g-0", bound: "n1"), Self.pod("g-1", pinned: "gone")])

@@ -40,8 +40,9 @@ struct QueueControllerTests {
                 try await cluster.condition("berth.dev/Placed", of: "small") != nil
             }
             let message = try await cluster.condition("berth.dev/Placed", of: "small")?["message"]?.string ?? ""
-            #expect(message.contains("reserved for a workload of web") && !message.contains("secret"), "\(message)")
-            let lead = "Waits for its turn. Position in the queue: 2, behind 1 workload of web. Waiting since"
+            #expect(message.contains("reserved for a workload of another namespace"), "\(message)")
+            #expect(!message.contains("secret") && !message.contains("web"), "\(message)")
+            let lead = "Waits for its turn. Position in the queue: 2, behind a workload of another namespace. Waiting"
             #expect(message.hasPrefix(lead), "\(message)")
             let metrics = controller.metrics.text()
             for line in [

@@ -220,8 +220,8 @@ struct ProvisioningClassTests {
                 [report.explanation(ofQueued: "vision/w", in: nil) ?? "", report.queueJSON(in: "vision")]
             }
             #expect(texts(report).allSatisfy { $0.contains("secret-holder") && $0.contains("secret-first") })
-            #expect(!texts(report.confined).contains { $0.contains("secret") })
-            #expect(texts(report.confined)[0].contains("1 workload"))
+            #expect(!texts(report.confined(to: "vision")).contains { $0.contains("secret") })
+            #expect(texts(report.confined(to: "vision"))[0].contains("1 workload"))
         }
     }
 

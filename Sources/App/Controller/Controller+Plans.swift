@@ -42,7 +42,7 @@ extension Controller {
         self.noteShortfalls(published, report)
         self.loop.explainRequests(
             in: published, pools: self.buysNodes ? self.loop.declaredPools : [], atMillis: self.nowMillis,
-            by: report.confined.sentence)
+            by: { report.confined(to: $0.pod.namespace).sentence(for: $0) })
         if self.requestPath != nil { self.sleepUntilDeadline() }
         let former = exchange(&self.accepted, with: (published, report))
         self.reportHealth(report)

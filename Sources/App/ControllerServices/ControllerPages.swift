@@ -90,11 +90,8 @@ struct ControllerPages: Sendable {
     func queue(_ request: ServedRequest, isConfined: Bool = false) async -> ServedAnswer {
         guard var report = await self.freshReport else { return .text("no plan yet\n", status: 503) }
         report.fleet = await self.controller.fleet()
-        if isConfined {
-            report = report.confined
-            report.warnings = []
-        }
         let namespace = Self.namespace(ofQueue: request)
+        if isConfined { report = report.confined(to: namespace ?? "") }
         guard request.path == "/queue" else { return .json(Array(report.queueJSON(in: namespace).utf8)) }
         return .text(self.note + report.queueTable(in: namespace))
     }
@@ -163,7 +160,11 @@ struct ControllerPages: Sendable {
     /// - Parameter isConfined: Whether the client may ask only about the pods and gangs of `namespace`.
     func explain(_ name: String, in namespace: String?, isConfined: Bool = false) async -> ServedAnswer {
         guard var report = await self.freshReport else { return .text("no plan yet\n", status: 503) }
-        if isConfined { report = report.confined } else { report.fleet = await self.controller.fleet() }
+        if isConfined {
+            report = report.confined(to: namespace ?? "")
+        } else {
+            report.fleet = await self.controller.fleet()
+        }
         let stops: String? = await self.stops(of: name, in: namespace, isConfined: isConfined)
         func explained(_ text: String) -> ServedAnswer {
             var answer = ServedAnswer.text(self.note + text + (stops.map { "\n" + $0 } ?? ""))
@@ -199,7 +200,10 @@ struct ControllerPages: Sendable {
             return nil
         }
         await self.controller.refreshActivity()
-        let log: ActivityLog = await self.controller.operations.activity
+        let log: ActivityLog =
+            isConfined
+            ? ActivityLog(await self.controller.stopsForTenants[namespace ?? ""] ?? [])
+            : await self.controller.operations.activity
         return question.answer(from: log, atSeconds: Int64(Date().timeIntervalSince1970))
     }
 

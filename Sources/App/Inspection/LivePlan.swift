@@ -47,7 +47,7 @@ package struct LivePlan {
         let findings = source.findings
         guard let written = source.configuration else { return PlanRun.refused(findings) }
         let readsClaims = !source.isDefault && (written.findsPools || !written.pools.isEmpty)
-        let stops: String? = await PublishedRecords(client: client).stops(for: self.run.request)
+        let stops: String? = await PublishedRecords(client: client).stops(for: self.run.request, home: source.namespace)
         var read: ClusterReader.Contents
         do throws(KubernetesError) {
             read = try await ClusterReader(client).contents(readsClaims: readsClaims, progress: self.run.progress)

@@ -11,6 +11,8 @@ struct LiveSettings {
     /// Nil if the file is not a configuration.
     private(set) var configuration: BerthConfiguration?
     private(set) var findings: [Finding] = []
+    /// Where Berth is installed; the usual namespace if that is unknown.
+    private(set) var namespace: String = Self.usualNamespace
     private(set) var isDefault: Bool = true
     private(set) var isDryRun: Bool = false
     /// False also if the user may not read the Lease.
@@ -80,7 +82,7 @@ struct LiveSettings {
     }
 
     private mutating func note(_ installation: Installation) {
-        self.isDryRun = installation.isDryRun
+        (self.namespace, self.isDryRun) = (installation.namespace, installation.isDryRun)
         if installation.namespace != Self.usualNamespace {
             self.notes.append("note: found Berth in the namespace \(installation.namespace)")
         }

@@ -9,14 +9,24 @@ struct PublishedRecords {
     let client: KubernetesClient
 
     /// The part of an explanation about past stops. Nil if there were none, or if the user may not read ConfigMaps.
-    func stops(for request: PlanRun.Request) async -> String? {
+    ///
+    /// Only the record in Berth's namespace `home` names the other team for which a job was stopped. A user who may not
+    /// read it gets the copy in the job's namespace.
+    func stops(for request: PlanRun.Request, home: String) async -> String? {
         guard let question = request.explain.flatMap({ StopQuestion($0, in: request.explainNamespace ?? "default") }),
-            let namespace = question.namespace,
-            let object = try? await self.client.get(
-                ResourcePath(
-                    apiVersion: "v1", plural: "configmaps", namespace: namespace, name: ActivityObject.copyName))
+            let own = question.namespace
         else { return nil }
-        return question.answer(from: ActivityObject.log(object.root), atSeconds: request.atSeconds)
+        for (namespace, name) in [
+            (home, ActivityObject.name(lease: Installation.leaseName)), (own, ActivityObject.copyName),
+        ] {
+            let path: ResourcePath = ResourcePath(
+                apiVersion: "v1", plural: "configmaps", namespace: namespace, name: name)
+            guard let object = try? await self.client.get(path) else { continue }
+            if let answer = question.answer(from: ActivityObject.log(object.root), atSeconds: request.atSeconds) {
+                return answer
+            }
+        }
+        return nil
     }
 
     /// The leader's last count. Any user can create a ConfigMap with this name, so one outside the usual namespace counts

@@ -30,8 +30,8 @@ struct BlockedGuarantee: Sendable {
     let cause: Cause
     let pods: [PodKey]
 
-    /// - Parameter isConfined: Whether the reader may not see the pods and the share of another namespace.
-    func message(isConfined: Bool) -> String {
+    func message(for audience: Audience) -> String {
+        let team: String? = audience.sees(self.borrower.owner) ? self.borrower.owner : nil
         let why: String =
             switch self.cause {
             case .notPreemptible: "it is not preemptible"
@@ -43,15 +43,17 @@ struct BlockedGuarantee: Sendable {
             case .budget: "a PodDisruptionBudget covers it"
             }
         let text: String =
-            "\(self.owner) is within its guarantee, but \(self.borrower.owner) uses borrowed GPUs for work that Berth "
+            "\(self.owner) is within its guarantee, but \(team ?? "another team") uses borrowed GPUs for work that Berth "
             + "may not stop, because \(why)"
-        guard !isConfined else { return text }
+        guard team != nil else { return text }
         let names: String = AmountText.list(NameFolding.fold(self.pods.map(\.description)))
         return "\(text): \(names); \(PlanReport.text(of: self.borrower))"
     }
 
-    var advice: String {
-        let end: String = "ask \(self.borrower.owner) to end that work"
+    func advice(for audience: Audience) -> String {
+        let team: String =
+            audience.sees(self.borrower.owner) ? self.borrower.owner : "that team, through an administrator,"
+        let end: String = "ask \(team) to end that work"
         return switch self.cause {
         case .notPreemptible, .higherPriority: end
         case .doNotDisrupt, .endsWork, .deadline, .retries:
@@ -72,8 +74,8 @@ extension PlanReport {
     func members(of blocked: BlockedGuarantee?) -> [ReportValue.Member] {
         guard let blocked else { return [] }
         let members: [ReportValue.Member] = [
-            .init("message", .string(blocked.message(isConfined: self.isConfined))),
-            .init("advice", .string(blocked.advice)),
+            .init("message", .string(blocked.message(for: self.audience))),
+            .init("advice", .string(blocked.advice(for: self.audience))),
         ]
         return [.init("blockedGuarantee", .object(members))]
     }
@@ -82,7 +84,7 @@ extension PlanReport {
     func blockedSection(of entries: [QueueEntry], _ style: TableStyle) -> [String] {
         var seen: Set<String> = []
         let lines: [String] = entries.compactMap { self.blockedGuarantee(of: $0) }.map {
-            "  \($0.message(isConfined: self.isConfined)). Fix: \($0.advice)"
+            "  \($0.message(for: self.audience)). Fix: \($0.advice(for: self.audience))"
         }.filter { seen.insert($0).inserted }
         return lines.isEmpty ? [] : [style.heading("Waiting for borrowers")] + lines
     }

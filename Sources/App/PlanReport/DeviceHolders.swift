@@ -30,9 +30,7 @@ struct DeviceHolders: Sendable {
     }
 
     /// Names the other revisions of the pod's own service, or else other workloads on the best node. Nil if there are none.
-    ///
-    /// - Parameter isConfined: Whether only pods of the same namespace may be named.
-    func text(for pending: PendingPod, _ pod: PodState, isConfined: Bool) -> String? {
+    func text(for pending: PendingPod, _ pod: PodState, audience: Audience) -> String? {
         guard Self.concerns(pending) else { return nil }
         func names(_ pods: [PodState]) -> String { AmountText.list(NameFolding.fold(pods.map(\.key.description))) }
         let revisions = (Self.service(of: pod).flatMap { self.byService[$0] } ?? []).filter {
@@ -41,7 +39,7 @@ struct DeviceHolders: Sendable {
         if !revisions.isEmpty { return "other revisions of its service hold GPUs: \(names(revisions))" }
         guard let node = pending.evidence.bestNode else { return nil }
         let holders = self.byNode[node, default: []].filter { holder in
-            guard holder.key.namespace == pod.key.namespace else { return !isConfined }
+            guard holder.key.namespace == pod.key.namespace else { return audience.sees(holder.key.namespace) }
             return pod.controllerName == nil || holder.controllerName != pod.controllerName
         }
         return holders.isEmpty ? nil : "GPUs of \(node) are held by \(names(holders))"
@@ -53,9 +51,9 @@ extension PlanReport {
     /// end in sight.
     func holderText(for pending: PendingPod) -> String? {
         if let idle = self.idleText(for: pending) { return idle }
-        if let blocked = self.blockedGuarantee(of: pending) { return blocked.message(isConfined: self.isConfined) }
+        if let blocked = self.blockedGuarantee(of: pending) { return blocked.message(for: self.audience) }
         guard self.newNodes[pending.pod] == nil, self.startingNodes[pending.pod] == nil, !self.waitsForTurn(pending.pod)
         else { return nil }
-        return self.pod(pending.pod).flatMap { self.holders.text(for: pending, $0, isConfined: self.isConfined) }
+        return self.pod(pending.pod).flatMap { self.holders.text(for: pending, $0, audience: self.audience) }
     }
 }

@@ -57,14 +57,17 @@ extension OfferingShortfall {
 
 extension KeptNode {
     /// Why the node is not scaled down, as a sentence without a full stop.
-    public var sentence: String {
-        "the node is unused, but not scaled down: \(self.reasons.map(\.text).joined(separator: "; "))"
+    public var sentence: String { self.sentence(for: .administrator) }
+
+    package func sentence(for audience: Audience) -> String {
+        "the node is unused, but not scaled down: "
+            + self.reasons.map { $0.text(for: audience) }.joined(separator: "; ")
     }
 }
 
 extension KeptNode.Reason {
-    var text: String {
-        let subject = self.pod.map { "pod \($0)" } ?? "the node"
+    func text(for audience: Audience) -> String {
+        let subject = self.pod.map { audience.name("pod", $0) } ?? "the node"
         return switch self.rule {
         case .annotation: "\(subject) has an annotation that forbids disruption"
         case .systemPod: "\(subject) is in kube-system"

@@ -105,7 +105,7 @@ extension PlanReport {
 
     private func why(_ pending: PendingPod, _ style: TableStyle) -> [String] {
         let message = self.reasons.wholeMessage(
-            for: self.readable(pending), in: pending.group.flatMap(self.placement(of:)),
+            for: pending, in: pending.group.flatMap(self.placement(of:)),
             waitsForTurn: self.waitsForTurn(pending.pod))
         var lines = ["\(style.warning("Pending")): \(pending.reason.rawValue)", "  \(message)"]
         let evidence = pending.evidence

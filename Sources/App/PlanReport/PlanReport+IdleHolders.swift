@@ -56,8 +56,8 @@ extension PlanReport {
         let holders = self.idleHolders(inTheWayOf: pending)
         guard !holders.isEmpty else { return nil }
         let named = holders.prefix(Self.namedHolderLimit).map { holder in
-            self.isConfined && holder.pod.namespace != pending.pod.namespace
-                ? "a workload in namespace \(holder.pod.namespace) holds \(Self.idleCount(holder)): "
+            !self.audience.sees(holder.pod.namespace)
+                ? "\(Audience.others(1, "workload")) holds \(Self.idleCount(holder)): "
                     + "a pod \(holder.stall.cause.anonymousPredicate)"
                 : Self.message(for: holder)
         }

@@ -190,7 +190,7 @@ extension PlanReport {
 
     func message(for pending: PendingPod) -> String {
         let message = self.reasons.message(
-            for: self.readable(pending), in: pending.group.flatMap(self.placement(of:)),
+            for: pending, in: pending.group.flatMap(self.placement(of:)),
             waitsForTurn: self.waitsForTurn(pending.pod))
         let getsNode = self.newNodes[pending.pod] != nil || self.startingNodes[pending.pod] != nil
         guard !getsNode, self.hiddenPods[pending.pod] == nil, case let hint = self.reasons.missingPlugin(pending),

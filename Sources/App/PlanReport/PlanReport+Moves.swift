@@ -13,7 +13,7 @@ extension PlanReport {
     func moveText(of pod: PodKey) -> String? {
         for move in self.gangMoves {
             guard let step = move.steps.first(where: { $0.pod == pod }) else { continue }
-            let isHidden: Bool = self.isConfined && move.gang.namespace != pod.namespace
+            let isHidden: Bool = !self.audience.sees(move.gang.namespace)
             return "Berth moves it to \(step.to), for " + (isHidden ? "a \(move.noun)" : "\(move.noun) \(move.gang)")
         }
         return nil

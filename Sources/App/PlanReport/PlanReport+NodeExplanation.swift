@@ -26,7 +26,7 @@ extension PlanReport {
         lines += self.idleLines(TableStyle()) { $0.nodes.contains(name) }
         if let kept = self.keptNodes.first(where: { $0.node == name }) {
             lines += ["", "Unused, but not scaled down:"]
-            lines += kept.reasons.map { "  \($0.rule.rawValue): \($0.text)" }
+            lines += kept.reasons.map { "  \($0.rule.rawValue): \($0.text(for: self.audience))" }
         } else if node.drainSeconds == nil {
             let staying: [String] = self.snapshot.pods.filter { $0.node == name }.compactMap(self.moveLine)
             lines += staying.isEmpty ? [] : [""] + staying

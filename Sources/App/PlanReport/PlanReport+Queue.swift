@@ -16,26 +16,6 @@ extension PlanReport {
     /// - Complexity: O(pods).
     var allReservations: [Reservation] { self.plan.reservations + self.snapshot.promisedCapacity }
 
-    /// The report for readers of one namespace. Of the workloads of other namespaces that are ahead or have reserved
-    /// nodes, it names only the owner.
-    package var confined: PlanReport {
-        var report = self
-        report.isConfined = true
-        return report
-    }
-
-    /// The pod with a reason that names no reservation's workload that the reader may not see.
-    func readable(_ pending: PendingPod) -> PendingPod {
-        guard self.isConfined, pending.reason == .nodesReserved else { return pending }
-        var pending = pending
-        for held in self.plan.reservations {
-            guard let pod = held.places.first?.pod, pod.namespace != pending.pod.namespace else { continue }
-            pending.evidence.detail = pending.evidence.detail?.replacing(
-                " \(held.name),", with: " a workload of \(self.queueEntry(of: pod)?.owner ?? pod.namespace),")
-        }
-        return pending
-    }
-
     private func reservedNodes(of entry: QueueEntry) -> [NodeName] {
         Set(entry.pods.compactMap(self.reservedNode)).sorted()
     }
@@ -68,9 +48,7 @@ extension PlanReport {
     /// The workload whose end the entry waits for last.
     private func awaitedText(of entry: QueueEntry) -> String? {
         guard let key = entry.awaitedPod else { return nil }
-        guard !self.isConfined || key.namespace == entry.pods.first?.namespace else {
-            return "a workload of \(self.queueEntry(of: key)?.owner ?? key.namespace)"
-        }
+        guard self.audience.sees(key.namespace) else { return Audience.others(1, "workload") }
         let pod = self.snapshot.podIndex(of: key).map { self.snapshot.pods[$0] }
         return self.topLevelGroup(of: key)?.description ?? pod?.controller.description ?? key.description
     }
@@ -91,21 +69,17 @@ extension PlanReport {
     /// `a/x and b/y`. Nil if no workload is ahead.
     private func aheadText(of entry: QueueEntry) -> String? {
         guard let position = entry.position, position > 1 else { return nil }
-        let (names, hidden) = self.ahead(of: entry)
+        let names: [String] = self.namesAhead(of: entry)
         let others = position - 1 - entry.ahead.count
-        let counts = Set(hidden).sorted().map { owner in
-            "\(AmountText.count(hidden.count { $0 == owner }, "workload")) of \(owner)"
-        }
+        let hiddenCount: Int = entry.ahead.count - names.count
+        let counts: [String] = hiddenCount > 0 ? [Audience.others(hiddenCount, "workload")] : []
         return AmountText.list(names + counts + (others > 0 ? ["\(others) more"] : []))
     }
 
-    /// The nearest workloads ahead: the names of those that the reader may see, and the owners of the others.
-    private func ahead(of entry: QueueEntry) -> (names: [String], hiddenOwners: [String]) {
-        func isHidden(_ other: QueueEntry) -> Bool {
-            self.isConfined && other.pods.first?.namespace != entry.pods.first?.namespace
-        }
-        let ahead = entry.ahead.map { self.plan.queue[$0] }
-        return (ahead.filter { !isHidden($0) }.map(\.name), ahead.filter(isHidden).map(\.owner))
+    /// Those of the nearest workloads ahead that the audience sees.
+    private func namesAhead(of entry: QueueEntry) -> [String] {
+        entry.ahead.map { self.plan.queue[$0] }.filter { self.audience.sees($0.pods.first?.namespace ?? "") }.map(
+            \.name)
     }
 
     private func reservedText(of entry: QueueEntry) -> String? {
@@ -234,7 +208,7 @@ extension PlanReport {
             .init("freeGPUs", self.freeGPUs().value),
         ]
         return ReportValue.object(
-            members + self.shareMembers(in: namespace) + self.showingQueued(in: namespace).queuedMembers
+            members + self.shareMembers() + self.showingQueued(in: namespace).queuedMembers
         ).text(lineDepth: 2) + "\n"
     }
 
@@ -256,7 +230,7 @@ extension PlanReport {
             .init("waitingSince", .optional(entry.waitingSinceSeconds.map(WaitText.time))),
             .init("waitedSeconds", .optional(self.waitedSeconds(entry))),
             .init("position", .optional(entry.position.map(Int64.init))),
-            .init("ahead", .strings(self.ahead(of: entry).names)),
+            .init("ahead", .strings(self.namesAhead(of: entry))),
             .init("reservedNodes", .strings(self.reservedNodes(of: entry).map(\.rawValue))),
             .init("start", self.startValue(of: entry)),
         ]

@@ -31,7 +31,7 @@ extension PlanReport {
         let pending = Set(self.plan.pending.map(\.pod))
         return self.queued.map { answer in
             var answer = answer
-            if self.isConfined { answer.hideOtherNamespaces() }
+            if self.audience != .administrator { answer.hideOtherNamespaces() }
             // A holder has run longer than it stated.
             if case .waits(var wait) = answer.verdict, wait.startSeconds.take() ?? .max < self.atSeconds {
                 answer.verdict = .waits(wait)

@@ -6,12 +6,16 @@ extension PlanReport {
     package var refusalPauses: [RefusalPause] { self.reasons.refusingNodes.flatMap(\.healthFacts.pauses) }
 
     /// What the kubelet said, and what follows.
-    package static func message(for pause: RefusalPause) -> String {
+    package static func message(for pause: RefusalPause, to audience: Audience = .administrator) -> String {
+        // The kubelet's message is about the refused pod, too.
+        let isVisible: Bool = audience.sees(pause.last.controller.namespace)
+        let quote: String = isVisible ? pause.last.quote : pause.last.reason
         let devices = pause.last.devices.entries.map { "\($0.amount) \($0.name)" }.joined(separator: " and ")
         let pods = AmountText.count(pause.count, "pod")
         let (refused, affected) =
             switch pause.scope {
             case .devices: ("\(pods) with \(devices)", "pods with at least as many")
+            case .controller where !isVisible: (Audience.others(pause.count, "pod"), "the pods of that workload")
             case .controller where pause.last.hasController: ("\(pods) of \(pause.last.controller)", "its pods")
             case .controller:
                 (
@@ -24,7 +28,7 @@ extension PlanReport {
             ? "\(affected) avoid the node until \(WaitText.time(pause.endSeconds))"
             : "the pause ended at \(WaitText.time(pause.endSeconds))"
         return
-            "\(ReasonText.refuser(on: pause.last.node, quote: pause.last.quote)) refused \(refused) (\(pause.last.quote)); \(effect)"
+            "\(ReasonText.refuser(on: pause.last.node, quote: pause.last.quote)) refused \(refused) (\(quote)); \(effect)"
     }
 
     /// Lines for the section on health.

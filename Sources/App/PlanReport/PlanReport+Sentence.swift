@@ -4,9 +4,8 @@ extension PlanReport {
     /// One or more sentences about why a pod is pending and what helps: the reason code, the evidence, and either the
     /// node that is bought for it or the smallest fix.
     public func sentence(for pending: PendingPod) -> String {
-        // The readers of a condition may not see other namespaces.
         let holders: String? =
-            self.idleText(for: pending) ?? self.blockedGuarantee(of: pending)?.message(isConfined: true)
+            self.idleText(for: pending) ?? self.blockedGuarantee(of: pending)?.message(for: self.audience)
         let reason =
             "\(pending.reason.rawValue): \(self.message(for: pending))"
             + (holders.map { ". In its way: \($0)" } ?? "")
@@ -31,7 +30,8 @@ extension PlanReport {
         }
         // The fix would be one more node, which cannot be bought.
         if case .addNodes? = pending.fix {
-            return "\(reason). \(obstacle)" + (self.blockedGuarantee(of: pending).map { ". Fix: \($0.advice)" } ?? "")
+            return "\(reason). \(obstacle)"
+                + (self.blockedGuarantee(of: pending).map { ". Fix: \($0.advice(for: self.audience))" } ?? "")
         }
         return "\(reason). \(obstacle)\(fix)"
     }
@@ -44,7 +44,7 @@ extension PlanReport {
         let fix: String? =
             self.needsOnlyToWait(pending) ? nil : self.reasons.fixMessage(pending).map { $0 + self.whyNoMove(pending) }
         let move: String? = self.moveText(for: pending.gangForMoves).map { "wait while \($0) out of its way" }
-        guard let first = move ?? self.blockedGuarantee(of: pending)?.advice else { return fix }
+        guard let first = move ?? self.blockedGuarantee(of: pending)?.advice(for: self.audience) else { return fix }
         return first + (fix.map { "; or \($0)" } ?? "")
     }
 
@@ -108,7 +108,7 @@ extension PlanReport {
             return "No node is bought: nodes of pool \(shortfall.pool) would offer their devices only through claims; "
                 + "set extendedResourceName in the DeviceClass, or install a device plugin"
         }
-        let takers: String = AmountText.list(shortfall.daemonSets.map { "DaemonSet \($0)" })
+        let takers: String = AmountText.list(shortfall.daemonSets.map { self.audience.name("DaemonSet", $0) })
         let shown =
             (shortfall.daemonSets.isEmpty ? nil : " beside \(takers)") ?? shortfall.node.map { ", as node \($0) shows" }
             ?? (isForDaemons && !shortfall.lacksDevices ? " after its DaemonSets" : "")

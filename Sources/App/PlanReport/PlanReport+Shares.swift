@@ -21,12 +21,11 @@ extension PlanReport {
             + (share.borrowed > 0 ? ", \(gpus(share.borrowed)) borrowed" : "")
     }
 
-    private func shares(in namespace: String?) -> [GuaranteedShare] {
-        self.plan.shares.filter { !self.isConfined || $0.owner == namespace }
-    }
+    /// With guarantees, an owner is a namespace.
+    private var visibleShares: [GuaranteedShare] { self.plan.shares.filter { self.audience.sees($0.owner) } }
 
     func shareSection(_ style: TableStyle, in namespace: String? = nil) -> [String] {
-        var lines = self.shares(in: namespace).map(Self.text(of:))
+        var lines = self.visibleShares.map(Self.text(of:))
         let borrowers = self.plan.assignments.filter {
             $0.isAboveGuarantee && namespace ?? $0.pod.namespace == $0.pod.namespace
         }
@@ -38,8 +37,8 @@ extension PlanReport {
         return lines.isEmpty ? [] : [style.heading("Guaranteed GPUs")] + lines.map { "  " + $0 }
     }
 
-    func shareMembers(in namespace: String? = nil) -> [ReportValue.Member] {
-        let values = self.shares(in: namespace).map { share in
+    func shareMembers() -> [ReportValue.Member] {
+        let values = self.visibleShares.map { share in
             ReportValue.object(
                 [
                     .init("owner", .string(share.owner)), .init("heldGPUs", .number(Double(share.held) / 1000)),

@@ -60,8 +60,6 @@ public struct PlanReport: Sendable {
     package var lacksMovableJobs: Bool = false
     /// The time of the plan, in seconds since 1970.
     package var atSeconds: Int64 = 0
-    /// Whether the reader may list only the pods of the namespace that a text is about. See `confined`.
-    var isConfined = false
 
     var reasons: ReasonText
     let holders: DeviceHolders

@@ -4,7 +4,7 @@ extension ReasonText {
     /// The fix as a sentence, followed by any caveats, such as a disruption budget that currently forbids it.
     func fixMessage(_ pending: PendingPod) -> String? {
         if case .preempt(let pods, _)? = pending.fix, !pending.fixTakesPlannedRoom,
-            let known = pods.first.flatMap({ self.evictionMessages[$0] }), known.fix == pending.fix
+            let known = pods.first.flatMap({ self.evictionMessages[self.audience]?[$0] }), known.fix == pending.fix
         {
             return known.message
         }
@@ -34,7 +34,7 @@ extension ReasonText {
         guard case .preempt(let pods, let nodes) = fix, let priority = self.pods([pending.pod]).first?.priority,
             self.pods(pods).contains(where: { $0.priority >= priority })
         else { return nil }
-        return "evict \(Self.list(pods)) from \(Self.list(nodes)), to take back borrowed GPUs"
+        return "evict \(self.audience.list(pods)) from \(Self.list(nodes)), to take back borrowed GPUs"
     }
 
     /// The fix for a gang whose preferred domain counts as required for now.
@@ -74,9 +74,9 @@ extension ReasonText {
         guard case let stopped = fix.stoppedPods, !stopped.isEmpty else { return "" }
         let budget =
             switch self.ledger.budgetObjection(to: self.pods(stopped)) {
-            case .exhausted(let budgets)?: "; disruption budget \(Self.list(budgets)) currently forbids this"
+            case .exhausted(let budgets)?: "; disruption budget \(self.list(budgets)) currently forbids this"
             case .overlapping(let budgets)?:
-                "; the API server does not evict pods with two disruption budgets (\(Self.list(budgets)))"
+                "; the API server does not evict pods with two disruption budgets (\(self.list(budgets)))"
             case nil: ""
             }
         return budget + self.stopCost(of: stopped)
@@ -86,21 +86,21 @@ extension ReasonText {
     func message(for fix: Fix) -> String {
         switch fix {
         case .waitForTermination(let pods, let nodes):
-            return "wait for \(Self.list(pods)) to terminate on \(Self.list(nodes)); then it fits"
+            return "wait for \(self.audience.list(pods)) to terminate on \(Self.list(nodes)); then it fits"
         case .waitForRollout: return "wait for the rollout to stop more old pods as new ones become ready; then it fits"
         case .changeRollout(_, let field?, let count):
             return "set \(field) to \(count), so that old pods stop before the new ones are ready"
         case .changeRollout(let workload, nil, _):
             return "delete \(workload) and create it again, because it stops no old pod before the new ones are ready"
-        case .movePods(let pods, let targets): return "move " + Self.moves(pods, targets)
+        case .movePods(let pods, let targets): return "move " + self.moves(pods, targets)
         case .preempt(let pods, let nodes):
-            return "evict \(Self.list(pods)) of lower priority from \(Self.list(nodes))"
+            return "evict \(self.audience.list(pods)) of lower priority from \(Self.list(nodes))"
         case .freePods(let pods, let nodes):
             let cause: String =
                 self.isPaused
                 ? "Berth preempts nothing until berth resume"
                 : "preemptionPolicy is Never, Berth does not place the pod, or preemption is paused after earlier evictions"
-            return "evict \(Self.list(pods)) from \(Self.list(nodes)) by hand: \(cause)"
+            return "evict \(self.audience.list(pods)) from \(Self.list(nodes)) by hand: \(cause)"
         case .addTolerations(let taints, let nodeCount):
             return "tolerate \(Self.text(of: taints)); \(Self.opened(nodeCount))"
         case .addNodes(let count, let like):
@@ -133,7 +133,7 @@ extension ReasonText {
         case .correctObject: return "correct the object"
         case .createAgain(let pods):
             return
-                "delete \(Self.list(pods)) and create \(pods.count == 1 ? "it" : "them") again, because no controller will"
+                "delete \(self.audience.list(pods)) and create \(pods.count == 1 ? "it" : "them") again, because no controller will"
         case .raiseBackoffLimit(let job):
             return "raise the backoffLimit of Job \(job), so that the Job replaces the pod instead of failing"
         }
@@ -145,18 +145,18 @@ extension ReasonText {
 
     static func text(of taints: [Taint]) -> String { AmountText.list(taints.map { self.text(of: $0) }) }
 
-    private static func list(_ budgets: [DisruptionBudget]) -> String {
-        AmountText.list(budgets.map { "\($0.namespace)/\($0.name)" })
+    /// Continues "disruption budget".
+    private func list(_ budgets: [DisruptionBudget]) -> String {
+        let own: [String] = budgets.filter { self.audience.sees($0.namespace) }.map { "\($0.namespace)/\($0.name)" }
+        return own.isEmpty ? "of another namespace" : AmountText.list(own)
     }
-
-    private static func list(_ pods: [PodKey]) -> String { AmountText.list(NameFolding.fold(pods.map(\.description))) }
 
     private static func list(_ nodes: [NodeName]) -> String {
         AmountText.list(NameFolding.fold(Set(nodes.map(\.rawValue)).sorted()))
     }
 
-    private static func moves(_ pods: [PodKey], _ targets: [NodeName]) -> String {
-        AmountText.list(zip(pods, targets).map { "\($0) to \($1)" })
+    private func moves(_ pods: [PodKey], _ targets: [NodeName]) -> String {
+        AmountText.list(zip(pods, targets).map { "\(self.audience.list([$0])) to \($1)" })
     }
 
     /// What to change so that the constraint no longer applies.

@@ -70,7 +70,8 @@ extension ReasonText {
         for spare in self.spares where spare.group != pending.group && spare.awaitedPods.isEmpty {
             let nodes = spare.nodes.compactMap(self.snapshot.nodeIndex).map { self.snapshot.nodes[$0] }
             guard let node = nodes.first(where: pod.couldUseDevices) else { continue }
-            return "; node \(node.name) has a spare of gang \(spare.name)"
+            let gang: String = self.audience.sees(spare) ? "gang \(spare.name)" : Audience.others(1, "gang")
+            return "; node \(node.name) has a spare of \(gang)"
         }
         return ""
     }

@@ -20,7 +20,7 @@ extension ReasonText {
                     : terms.contains { $0.matches(other) }
             }
             if let other, let node = self.snapshot.pods[other].node {
-                return ": \(self.snapshot.pods[other].key) runs on node \(node)"
+                return ": \(self.audience.list([self.snapshot.pods[other].key])) runs on node \(node)"
             }
             return isByExisting ? "" : Self.text(of: terms.first).map { ": one with \($0)" } ?? ""
         default: return ""

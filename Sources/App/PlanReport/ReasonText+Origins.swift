@@ -26,7 +26,7 @@ extension ReasonText {
     /// The node looks less full than it counts, because the larger size of a pod that waits to grow is taken.
     private func deferredResize(_ pending: PendingPod) -> String {
         guard let pod = pending.evidence.bestNode.flatMap({ self.resizingPodByNode[$0] }) else { return "" }
-        return "; that counts the deferred resize of pod \(pod)"
+        return "; that counts the deferred resize of \(self.audience.name("pod", pod))"
     }
 
     private func containers(of pending: PendingPod, _ isShort: (ResourceName) -> Bool) -> String {

@@ -15,6 +15,6 @@ extension ReasonText {
     func stuckPod(inTheWayOf pending: PendingPod) -> String {
         guard let node = pending.evidence.bestNode, let stuck = self.stuckPodByNode[node], stuck.pod != pending.pod
         else { return "" }
-        return "; pending pod \(stuck.pod) holds capacity on \(node)"
+        return "; \(self.audience.name("pending pod", stuck.pod)) holds capacity on \(node)"
     }
 }

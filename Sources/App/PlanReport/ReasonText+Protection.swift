@@ -28,9 +28,7 @@ extension ReasonText {
             guard let node = marked.node.flatMap(self.snapshot.nodeIndex).map({ self.snapshot.nodes[$0] }),
                 pod.couldUseDevices(of: node)
             else { continue }
-            // The pod's owner may not be allowed to list the pods of other namespaces.
-            let name =
-                marked.key.namespace == pod.key.namespace ? "pod \(marked.key)" : "a pod of \(marked.key.namespace)"
+            let name: String = self.audience.name("pod", marked.key)
             return "; \(name) on \(node.name) has a lower priority, but is marked as not preemptible"
         }
         return ""

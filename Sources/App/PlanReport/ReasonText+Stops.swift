@@ -7,9 +7,10 @@ extension ReasonText {
     /// The most expensive kind of stop, if these pods and no others stop.
     func stopKind(of keys: [PodKey]) -> StopCost.Kind { StopCost.cause(ofGang: self.pods(keys)).kind }
 
-    /// A suffix that says what is lost if these pods stop together. Empty if they all serve or resume.
+    /// A suffix that says what is lost if these pods stop together. Empty if they all serve or resume. It leaves out
+    /// the pods that the audience does not see.
     func stopCost(of keys: [PodKey]) -> String {
-        let pods = self.pods(keys).filter { !$0.isTerminating }
+        let pods = self.pods(keys.compactMap(self.audience.visible)).filter { !$0.isTerminating }
         func names(_ pods: [PodState]) -> String { AmountText.list(NameFolding.fold(pods.map(\.key.description))) }
         let jobs = JobLosses(leaving: []).endedJobs(byEvicting: pods)
         guard jobs.isEmpty else {

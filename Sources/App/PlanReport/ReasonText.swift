@@ -43,7 +43,8 @@ struct ReasonText: Sendable {
     private var nodeCountByTaint: [Taint: Int] = [:]
     private(set) var unmatchedLabels: [UnmatchedLabels: String] = [:]
     /// The messages of evictions, by their first victim. All members of a gang share one, and it may be long.
-    private(set) var evictionMessages: [PodKey: (fix: Fix, message: String)] = [:]
+    private(set) var evictionMessages: [Audience: [PodKey: (fix: Fix, message: String)]] = [:]
+    var audience: Audience = .administrator
     /// Whether an operator has paused Berth.
     var isPaused: Bool = false
     /// Whether Berth has pools, and is paused.
@@ -107,11 +108,15 @@ struct ReasonText: Sendable {
             self.labelValues = Self.labelValues(of: snapshot.nodes)
         }
         for pending in pending {
-            guard let fix = pending.fix, case .preempt(let pods, _) = fix, let first = pods.first,
-                self.evictionMessages[first]?.fix != fix
-            else { continue }
-            let message = self.reclaimAdvice(fix, pending) ?? self.message(for: fix)
-            self.evictionMessages[first] = (fix, message + self.objection(to: fix))
+            guard let fix = pending.fix, case .preempt(let pods, _) = fix, let first = pods.first else { continue }
+            // The administrator comes last, and so stays the audience.
+            for audience: Audience in [.tenant(of: pending.pod.namespace), .administrator] {
+                self.audience = audience
+                guard self.evictionMessages[audience]?[first]?.fix != fix else { continue }
+                let advice: String = self.reclaimAdvice(fix, pending) ?? self.message(for: fix)
+                let message: String = advice + self.objection(to: fix)
+                self.evictionMessages[audience, default: [:]][first] = (fix, message)
+            }
         }
         for pending in pending where pending.reason == .nodeAffinityMismatch {
             guard let index = snapshot.podIndex(of: pending.pod) else { continue }
@@ -132,6 +137,10 @@ struct ReasonText: Sendable {
 
     /// The message at any length: the cause first, and the least important detail last.
     func wholeMessage(for pending: PendingPod, in gang: GroupPlacement?, waitsForTurn: Bool = false) -> String {
+        var pending: PendingPod = pending
+        if self.audience != .administrator, let detail = pending.evidence.tenantDetail {
+            pending.evidence.detail = detail
+        }
         let refusals = pending.reason == .kubeletRefused ? "" : self.refusals(pending)
         let hardware = self.brokenHardware(pending) + refusals
         let partial = self.partialFit(pending, in: gang)

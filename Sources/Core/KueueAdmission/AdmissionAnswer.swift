@@ -117,8 +117,8 @@ package struct AdmissionAnswer: Hashable, Sendable {
         func shown(_ name: WorkloadName) -> WorkloadName { name.namespace == namespace ? name : .hidden }
         switch self.verdict {
         case .admitted(var admission):
-            for index in admission.victims.indices {
-                admission.victims[index].name = shown(admission.victims[index].name)
+            for index in admission.victims.indices where admission.victims[index].name.namespace != namespace {
+                (admission.victims[index].name, admission.victims[index].clusterQueue) = (.hidden, "")
             }
             self.verdict = .admitted(admission)
         case .waits(var wait):

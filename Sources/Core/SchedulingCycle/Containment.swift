@@ -43,9 +43,11 @@ struct Containment {
     func explanation(of subject: DemandUnit.Subject) -> Diagnosis.Explanation? {
         if let violation = self.violationsBySubject[subject]?.first {
             let detail =
-                "Berth's verifier refused the placement that Berth found; this is a bug in Berth, please report it: "
-                + violation.description
-            return Diagnosis.Explanation(reason: .placementRefused, evidence: Evidence(detail: detail))
+                "Berth's verifier refused the placement that Berth found; this is a bug in Berth, please report it"
+            var evidence: Evidence = Evidence(detail: "\(detail): \(violation.description)")
+            // A violation may name any pod.
+            evidence.tenantDetail = detail
+            return Diagnosis.Explanation(reason: .placementRefused, evidence: evidence)
         }
         guard self.admitted?.contains(subject) == false else { return nil }
         let detail = "Berth stopped searching after its verifier had refused the placements of several other workloads"

@@ -292,6 +292,8 @@ public struct Evidence: Hashable, Sendable {
     public var unreachableDomain: UnreachableDomain?
     /// What is wrong with an invalid declaration or request, as a sentence.
     public var detail: String?
+    /// What the pod's tenant reads in place of `detail`. Nil if that cannot name another team's work.
+    package var tenantDetail: String?
     package var invalidCause: InvalidCause?
 
     public init(

@@ -3,8 +3,9 @@ package import PlanReport
 
 /// Converts an `ActivityLog` to and from a ConfigMap, whose key `entries` is a JSON array.
 ///
-/// The record is beside the Lease. Each namespace with stops has a copy of its own entries, because its users may not
-/// read the record. The controller never reads a copy, so a user who edits one deceives only that namespace.
+/// The record is beside the Lease. Each namespace with stops has a copy of its own entries without other teams' names,
+/// because its users may not read the record. The controller never reads a copy, so a user who edits one deceives only
+/// that namespace.
 package enum ActivityObject {
     package static let copyName: String = "berth-stops"
 
@@ -32,6 +33,7 @@ package enum ActivityObject {
         json["nodes"] = names(stop.nodes)
         json["gpus"] = .integer(Int64(stop.gpuCount))
         json["receiver"] = stop.receiver.map(JSONTree.string)
+        json["tenantReason"] = stop.tenantReason.map(JSONTree.string)
         json["outcome"] = stop.outcome.map(JSONTree.string)
         return json
     }
@@ -46,6 +48,7 @@ package enum ActivityObject {
             var read: ActivityLog.Stop = ActivityLog.Stop(namespace: namespace, workload: workload)
             (read.aliases, read.nodes) = (names("aliases"), names("nodes"))
             (read.receiver, read.outcome) = (json["receiver"]?.string, json["outcome"]?.string)
+            read.tenantReason = json["tenantReason"]?.string
             read.gpuCount = Int(UInt32(clamping: json["gpus"]?.integer ?? 0))
             stop = read
         }

@@ -82,7 +82,7 @@ struct ActivityRecorder {
                 .closed, node.rawValue, because: NodeTransition(isReplaced ? .replaced : .emptied).cause, atSeconds: now
             )
         case .mark(let target, let mark):
-            self.log.add(.warned, target.key.description, because: mark.sentence, atSeconds: now)
+            self.log.add(.warned, target.key.description, because: mark.sentence(for: .administrator), atSeconds: now)
         case .record, .launch, .forget, .list: break
         }
     }

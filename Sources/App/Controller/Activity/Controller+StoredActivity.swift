@@ -1,7 +1,7 @@
 import ControlLoop
 import KubernetesAPI
 import KubernetesClient
-import PlanReport
+package import PlanReport
 
 /// What this replica knows about the stored activity, in one term as leader or follower.
 struct StoredActivity {
@@ -56,6 +56,13 @@ extension Controller {
         await self.briefly { await $0.followLeader() }
     }
 
+    /// The stops that the tenant of each namespace may read.
+    package var stopsForTenants: [String: [ActivityLog.Entry]] {
+        self.activity.log.stopsByNamespace(since: {
+            self.namespace(named: $0)?.value["metadata"]?["creationTimestamp"]?.string.flatMap(RFC3339.seconds)
+        })
+    }
+
     /// Cancels the work after two seconds, and only then.
     private func briefly(_ work: @escaping (isolated Controller) async -> Void) async {
         let working: Task<Void, Never> = Task { await work(self) }
@@ -97,9 +104,7 @@ extension Controller {
         {
             self.activity.stored.entries? = entries
         }
-        let stops: [String: [ActivityLog.Entry]] = self.activity.log.stopsByNamespace(since: {
-            self.namespace(named: $0)?.value["metadata"]?["creationTimestamp"]?.string.flatMap(RFC3339.seconds)
-        })
+        let stops: [String: [ActivityLog.Entry]] = self.stopsForTenants
         for namespace in Set(stops.keys).union(self.activity.stored.copies.keys).sorted()
         where stops[namespace] != self.activity.stored.copies[namespace] {
             var copy: RecordObject = RecordObject(

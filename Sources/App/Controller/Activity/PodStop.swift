@@ -15,6 +15,7 @@ struct PodStop {
     let cause: Cause
     let reason: String
     private(set) var receiver: String?
+    private var tenantReason: String?
     var outcome: String?
 
     /// - Parameters:
@@ -25,7 +26,7 @@ struct PodStop {
         other: (PodKey) -> PodState? = { _ in nil }
     ) {
         func workload(of key: PodKey) -> String { "\(key.namespace)/\(other(key)?.workloadNames.first ?? key.name)" }
-        (self.pod, self.reason) = (pod, reason.sentence(fault: fault, isForDrain: isForDrain))
+        (self.pod, self.reason) = (pod, reason.sentence(for: .administrator, fault: fault, isForDrain: isForDrain))
         switch reason {
         case .preempted(let holder): (self.cause, self.receiver) = (.priority, workload(of: holder))
         case .overran(let holder): (self.cause, self.receiver) = (.loan, workload(of: holder))
@@ -35,6 +36,8 @@ struct PodStop {
         case .interrupted, .gangMoves: self.cause = fault == nil ? .interruption : .fault
         case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .notStarted: self.cause = .restart
         }
+        guard self.receiver != nil else { return }
+        self.tenantReason = reason.sentence(for: .tenant(of: pod.key.namespace), fault: fault, isForDrain: isForDrain)
     }
 
     /// A stop that Berth has not asked for. Nil if the pod has ended by itself, or its owner has deleted it.
@@ -65,7 +68,7 @@ struct PodStop {
             namespace: self.pod.key.namespace, workload: names.first ?? self.pod.key.name)
         stop.aliases = Set(names).subtracting([stop.workload])
         if let node = self.pod.node { (stop.nodes, stop.gpuCount) = ([node.rawValue], self.pod.deviceCount) }
-        (stop.receiver, stop.outcome) = (self.receiver, self.outcome)
+        (stop.receiver, stop.tenantReason, stop.outcome) = (self.receiver, self.tenantReason, self.outcome)
         return stop
     }
 }

@@ -20,7 +20,8 @@ extension Controller {
             self.reporting.events.append(
                 ClusterEvent(
                     apiVersion: "v1", kind: "Node", namespace: "", name: node.node.rawValue,
-                    uid: self.cache.object(.nodes, key)?.uid ?? "", reason: "DisruptionBlocked", note: node.sentence,
+                    uid: self.cache.object(.nodes, key)?.uid ?? "", reason: "DisruptionBlocked",
+                    note: node.sentence(for: .ofNodeEvents),
                     isWarning: false, action: "ScalingDown"))
         }
     }

@@ -28,7 +28,7 @@ enum HealthEvents {
     private static func refusalEvents(_ report: PlanReport, _ cache: ClusterCache) -> [ClusterEvent] {
         let pauses = report.refusalPauses.reversed()
         return (pauses.filter(\.isActive) + pauses.filter { !$0.isActive }).compactMap {
-            Self.event(on: $0.last.node, "KubeletRefusedPod", PlanReport.message(for: $0), cache)
+            Self.event(on: $0.last.node, "KubeletRefusedPod", PlanReport.message(for: $0, to: .ofNodeEvents), cache)
         }
     }
 

@@ -30,7 +30,7 @@ extension PlanReport {
         self.impairedGangs.map { gang in
             WorkloadTrouble(
                 .gangHealthy, reason: gang.state.rawValue, message: self.message(for: gang),
-                remedy: self.confined.remedy(for: gang), pods: [gang.worst.pod] + gang.running,
+                remedy: self.confined(to: gang.gang.namespace).remedy(for: gang), pods: [gang.worst.pod] + gang.running,
                 lostMember: gang.state == .stalled ? gang.worst : nil)
         }
             + self.idleHolders.map { holder in

@@ -14,7 +14,8 @@ extension CheckpointMark {
             ClusterEvent(
                 apiVersion: "v1", kind: "Pod", namespace: target.key.namespace, name: target.key.name, uid: target.uid,
                 reason: self.eviction == nil ? "NodeInterrupted" : "EvictionPlanned",
-                note: self.sentence + "; checkpoint by \(self.timeText)", isWarning: true, action: "Interrupting")
+                note: self.sentence(for: target.tenant) + "; checkpoint by \(self.timeText)", isWarning: true,
+                action: "Interrupting")
         ]
     }
 }

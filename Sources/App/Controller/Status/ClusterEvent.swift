@@ -1,6 +1,7 @@
 import KubernetesAPI
 import KubernetesClient
 import Primitives
+import SchedulingModel
 
 /// An event about one object, in the format of `events.k8s.io/v1`.
 struct ClusterEvent: Hashable {
@@ -31,7 +32,9 @@ struct ClusterEvent: Hashable {
     }
 
     /// Events about objects without a namespace are stored in `default`.
-    private var eventNamespace: String { self.namespace.isEmpty ? "default" : self.namespace }
+    fileprivate static let fallbackNamespace: String = "default"
+
+    private var eventNamespace: String { self.namespace.isEmpty ? Self.fallbackNamespace : self.namespace }
 
     private func tree(at timestamp: String, by instance: String) -> JSONTree {
         [
@@ -47,4 +50,9 @@ struct ClusterEvent: Hashable {
             ],
         ]
     }
+}
+
+extension Audience {
+    /// The tenant of the namespace that has the events of all nodes.
+    static let ofNodeEvents: Audience = .tenant(of: ClusterEvent.fallbackNamespace)
 }

@@ -16,7 +16,7 @@ extension ClusterEvent {
         self.init(
             apiVersion: "v1", kind: "Pod", namespace: target.key.namespace, name: target.key.name, uid: target.uid,
             reason: isPreempted ? "Preempted" : "Evicted",
-            note: reason.sentence(fault: fault, isForDrain: isForDrain) + (loss?.sentence ?? ""),
+            note: reason.sentence(for: target.tenant, fault: fault, isForDrain: isForDrain) + (loss?.sentence ?? ""),
             isWarning: true, action: "Evicting")
     }
 
@@ -25,7 +25,7 @@ extension ClusterEvent {
         self.init(
             apiVersion: "v1", kind: "Pod", namespace: target.key.namespace, name: target.key.name, uid: target.uid,
             reason: "Evicted",
-            note: reason.sentence(fault: nil)
+            note: reason.sentence(for: target.tenant, fault: nil)
                 + ". Berth suspends and resumes Job \(job), which uses none of its retries",
             isWarning: true, action: "Evicting")
     }
@@ -43,11 +43,12 @@ extension ClusterEvent {
     /// Tells both teams that a take-back will evict the last ready replica of a service at this time.
     static func warnings(ofLast replica: PodTarget, for holder: PodTarget, at time: String) -> [ClusterEvent] {
         let stop =
-            "the service loses its last ready replica at \(time), because namespace \(holder.key.namespace) needs its "
-            + "guaranteed GPUs back; to keep the service, raise the guarantee of its namespace"
+            "the service loses its last ready replica at \(time), because "
+            + "\(replica.tenant.name(ofNamespace: holder.key.namespace)) needs its guaranteed GPUs back; "
+            + "to keep the service, raise the guarantee of its namespace"
         let wait =
-            "namespace \(replica.key.namespace) runs the last ready replica of a service on borrowed GPUs; "
-            + "Berth has warned it, and takes the GPUs back at \(time)"
+            "\(holder.tenant.name(ofNamespace: replica.key.namespace)) runs the last ready replica of a service on "
+            + "borrowed GPUs; Berth has warned it, and takes the GPUs back at \(time)"
         return [(replica, "ServiceWillStop", stop), (holder, "WaitsForService", wait)].map { pod, reason, note in
             ClusterEvent(
                 apiVersion: "v1", kind: "Pod", namespace: pod.key.namespace, name: pod.key.name, uid: pod.uid,
@@ -65,6 +66,11 @@ extension ClusterEvent {
     }
 }
 
+extension PodTarget {
+    /// Who reads the pod's events.
+    var tenant: Audience { .tenant(of: self.key.namespace) }
+}
+
 extension JobLosses.Loss {
     fileprivate var sentence: String {
         if self.isEnd {
@@ -77,17 +83,18 @@ extension JobLosses.Loss {
 
 extension CheckpointMark {
     /// Why the pod should write a checkpoint.
-    var sentence: String {
+    func sentence(for audience: Audience) -> String {
         let byCloud =
             self.comesBack
             ? "is stopped by its cloud for maintenance and restarts afterwards" : "is reclaimed by its cloud"
         let what = self.fault.map { "reports \($0)" } ?? byCloud
-        return self.eviction?.sentence(fault: nil, isForDrain: self.isForDrain) ?? "node \(self.node) \(what)"
+        return self.eviction?.sentence(for: audience, fault: nil, isForDrain: self.isForDrain)
+            ?? "node \(self.node) \(what)"
     }
 }
 
 extension EvictionReason {
-    func sentence(fault: String?, isForDrain: Bool = false) -> String {
+    func sentence(for audience: Audience, fault: String?, isForDrain: Bool = false) -> String {
         func cause(_ node: NodeName) -> String {
             fault.map { "node \(node) reports \($0)" } ?? "the cloud reclaims node \(node)"
         }
@@ -102,11 +109,13 @@ extension EvictionReason {
         case .notStarted(let gang):
             "gang \(gang) has not started within health.startTimeoutSeconds; its pods are evicted, and it queues again "
                 + "after a pause"
-        case .preempted(let preemptor): "evicted for pod \(preemptor), which has a higher priority"
+        case .preempted(let preemptor): "evicted for \(audience.name("pod", preemptor)), which has a higher priority"
         case .overran(let holder):
-            "evicted for pod \(holder): its workload borrowed reserved capacity, which is needed now (see berth.dev/borrowed-until)"
+            "evicted for \(audience.name("pod", holder)): its workload borrowed reserved capacity, which is needed now "
+                + "(see berth.dev/borrowed-until)"
         case .aboveGuarantee(let holder):
-            "its namespace holds more GPUs than its guarantee, and namespace \(holder.namespace) needs its own back"
+            "its namespace holds more GPUs than its guarantee, and "
+                + "\(audience.name(ofNamespace: holder.namespace)) needs its own back"
         case .interrupted(let node): cause(node)
         case .consolidated(let node): "node \(node) is scaled down: its pods fit on other nodes at a lower price"
         case .replaced(let node) where isForDrain:
@@ -115,7 +124,8 @@ extension EvictionReason {
         case .leavesSpot(let node):
             "the cloud reclaims spot machines like node \(node), so one replica of the service moves off spot"
         case .moved(let gang):
-            "moved so that \(gang) can start, or get closer nodes; a node is kept for the pod's replacement"
+            "moved so that \(audience.visible(gang)?.description ?? Audience.others(1, "workload")) can start, "
+                + "or get closer nodes; a node is kept for the pod's replacement"
         case .gangMoves(let gang, let node):
             "\(cause(node)); gang \(gang) has pods there and starts again as a whole"
         }

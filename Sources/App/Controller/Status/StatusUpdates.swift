@@ -124,7 +124,7 @@ struct StatusUpdates {
             start: entry.map { (expected: $0.start, atSeconds: report.atSeconds) },
             at: now)
         guard isDue else { return }
-        let text = report.confined.conditionMessage(for: pending)
+        let text = report.confined(to: pending.pod.namespace).conditionMessage(for: pending)
         var update = StatusUpdate(subject, reason: pending.reason.rawValue, text: text)
         update.isForOtherPools = report.isForOtherPools(pending.pod)
         updates.append(update)

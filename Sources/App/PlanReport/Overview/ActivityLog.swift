@@ -1,4 +1,5 @@
 import Primitives
+import SchedulingModel
 
 /// What has happened to nodes and running pods in the last week, each with its reason. Its size is bounded.
 package struct ActivityLog: Sendable {
@@ -33,6 +34,8 @@ package struct ActivityLog: Sendable {
         package var gpuCount: Int = 0
         /// Who got the GPUs; nil if the pods were not stopped for other work.
         package var receiver: String?
+        /// The entry's reason for the tenant of `namespace`; nil if there is no receiver.
+        package var tenantReason: String?
         /// What the stop meant for the job, as a sentence without a full stop.
         package var outcome: String?
 
@@ -57,6 +60,18 @@ package struct ActivityLog: Sendable {
             "\(self.kind.verb) \(AmountText.list(NameFolding.fold(Array(self.subjects)), limit: 3))"
         }
 
+        /// The entry as the tenant of the stopped pods may read it.
+        fileprivate var forTenant: Entry {
+            guard var stop, let receiver = stop.receiver else { return self }
+            var reason: String = self.reason
+            let stated: String? = stop.tenantReason.take()
+            // A receiver is `namespace/name`, or else a whole namespace that takes its guarantee back.
+            if !Audience.tenant(of: stop.namespace).sees(String(receiver.prefix { $0 != "/" })) {
+                (stop.receiver, reason) = ("another namespace", stated ?? "stopped for work of another namespace")
+            }
+            return Entry(self.kind, self.subjects, because: reason, atSeconds: self.atSeconds, stop: stop)
+        }
+
         fileprivate var topic: Topic {
             Topic(kind: self.kind, reason: self.reason, namespace: self.stop?.namespace, workload: self.stop?.workload)
         }
@@ -67,7 +82,9 @@ package struct ActivityLog: Sendable {
             for name in self.subjects { count += name.utf8.count + 3 }
             guard let stop else { return count }
             for name in [stop.aliases, stop.nodes].joined() { count += name.utf8.count + 3 }
-            for text in [stop.namespace, stop.workload, stop.receiver, stop.outcome] { count += text?.utf8.count ?? 0 }
+            for text in [stop.namespace, stop.workload, stop.receiver, stop.tenantReason, stop.outcome] {
+                count += text?.utf8.count ?? 0
+            }
             return count
         }
     }
@@ -148,13 +165,16 @@ package struct ActivityLog: Sendable {
         Dictionary(grouping: self.entries.filter { $0.stop != nil }) { $0.stop?.namespace ?? "" }
     }
 
-    /// Leaves out the stops in an earlier namespace of the same name, which may have been another team's.
+    /// What each namespace's tenant may read: no receiver of another namespace, and no stops in an earlier namespace of
+    /// the same name, which may have been another team's.
     ///
     /// - Parameter creation: When a namespace was created, in seconds since 1970; nil if that is unknown.
     package func stopsByNamespace(since creation: (String) -> Int64?) -> [String: [Entry]] {
         self.stopsByNamespace.reduce(into: [:]) { kept, stops in
             let first: Int64 = creation(stops.key) ?? .min
-            if case let own = stops.value.filter({ $0.atSeconds >= first }), !own.isEmpty { kept[stops.key] = own }
+            if case let own = stops.value.filter({ $0.atSeconds >= first }), !own.isEmpty {
+                kept[stops.key] = own.map(\.forTenant)
+            }
         }
     }
 

@@ -79,8 +79,7 @@ extension GangRecovery {
                 fix: verdict.isError || pod.isRecreated ? nil : .createAgain(pods: [key]))
         }
         let relation = pod.isPinnedByUs ? "was released to" : "is pinned by its node affinity to"
-        var detail =
-            "the pod \(relation) node \(pod.pinnedNode?.rawValue ?? ""), which \(self.stateOfNode(pod, surroundings, view))"
+        var detail: String = ""
         var fix: Fix?
         let hasNode = pod.pinnedNode.flatMap { view.nodes[$0] } != nil
         let stays = surroundings.ledger.obstacle(to: [pod.state], for: hasNode ? .restart : .lostPin) != nil
@@ -99,20 +98,27 @@ extension GangRecovery {
             let count = surroundings.memberCounts[group] ?? 0
             if count < minimum { detail += ". Gang \(group) needs \(minimum) bound pods and has \(count)" }
         }
-        return PendingPod(
-            pod: key, group: group, reason: .pinnedNodeUnavailable, evidence: Evidence(detail: detail), fix: fix)
+        let evidence: Evidence = Evidence(in: key.namespace) { audience in
+            "the pod \(relation) node \(pod.pinnedNode?.rawValue ?? ""), which "
+                + self.stateOfNode(pod, surroundings, view, for: audience) + detail
+        }
+        return PendingPod(pod: key, group: group, reason: .pinnedNodeUnavailable, evidence: evidence, fix: fix)
     }
 
     private static let namedPods = 3
 
-    private func stateOfNode(_ pod: ObservedPod, _ surroundings: Surroundings, _ view: ClusterView) -> String {
+    private func stateOfNode(
+        _ pod: ObservedPod, _ surroundings: Surroundings, _ view: ClusterView, for audience: Audience
+    ) -> String {
         guard let node = pod.pinnedNode, view.nodes[node] != nil else { return "is gone" }
         let holders = (surroundings.podsByNode[node] ?? [])
             .filter { pod.state.group == nil || $0.group != pod.state.group }
             .map(\.key).sorted()
         guard !holders.isEmpty else { return "cannot take it" }
-        let others = holders.count - Self.namedPods
-        let names = holders.prefix(Self.namedPods).map(\.description).joined(separator: ", ")
+        let named: ArraySlice<PodKey> = holders.compactMap(audience.visible).prefix(Self.namedPods)
+        let others: Int = named.isEmpty ? 0 : holders.count - named.count
+        let names: String =
+            named.isEmpty ? "pods of other namespaces" : named.map(\.description).joined(separator: ", ")
         return "has too little free capacity for the pod; the node runs \(names)"
             + (others > 0 ? " and \(others) more" : "")
     }

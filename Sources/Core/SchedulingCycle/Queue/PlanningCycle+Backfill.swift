@@ -156,10 +156,12 @@ extension PlanningCycle {
         let reservations = blocked.isEmpty ? [] : self.heldReservations
         for (pods, node) in blocked {
             guard let held = holderByNode[node].map({ reservations[$0] }) else { continue }
-            let detail =
-                "the free capacity of \(self.snapshot.nodes[node].name) is reserved for \(held.name), which "
-                + held.cause.explanation
-            self.explainer.note(pods, Diagnosis.Explanation(reason: .nodesReserved, evidence: Evidence(detail: detail)))
+            let evidence: Evidence = Evidence(in: self.snapshot.pods[pods[0]].key.namespace) { audience in
+                let holder: String = audience.sees(held) ? held.name : "a workload of another namespace"
+                return "the free capacity of \(self.snapshot.nodes[node].name) is reserved for \(holder), which "
+                    + held.cause.explanation
+            }
+            self.explainer.note(pods, Diagnosis.Explanation(reason: .nodesReserved, evidence: evidence))
         }
     }
 }
