@@ -34,7 +34,7 @@ for path in sorted(path for folder in sys.argv[1:] for path in pathlib.Path(fold
             failed += 1
             print(f"{path}: {kind}: {'.'.join(map(str, error.path))}: {error.message}")
         for rule in document.get("rules") or [] if kind in ("Role", "ClusterRole") else []:
-            for group in rule["apiGroups"]:
+            for group in rule.get("apiGroups", []):
                 for resource in rule["resources"]:
                     for verb in rule["verbs"]:
                         right = (document["metadata"]["name"], group, resource, verb)

@@ -43,6 +43,19 @@ struct MonitoringTests {
         #expect(used.subtracting(try Self.exported()) == [])
     }
 
+    @Test(
+        "the ServiceMonitor sends the token of an account that may get /metrics",
+        arguments: ["charts/berth/templates", "manifests/components/service-monitor"])
+    func token(folder: String) throws {
+        let text: String = try Self.text("\(folder)/service-monitor.yaml")
+        for line in [
+            "credentials: {name: berth-metrics, key: token}", "kubernetes.io/service-account.name: berth-metrics",
+            "nonResourceURLs: [/metrics]",
+        ] {
+            #expect(text.contains(line), "\(line)")
+        }
+    }
+
     @Test("the reference lists every metric, and says what to do about every alert")
     func documented() throws {
         let reference = try Self.text("docs/reference/metrics.md")

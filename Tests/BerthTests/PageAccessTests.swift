@@ -99,6 +99,20 @@ struct PageAccessTests {
         }
     }
 
+    /// An API server that can stop answering.
+    private final class SilentTransport: HTTPTransport {
+        let isSilent: Atomic<Bool> = Atomic(false)
+        private let server: InProcessTransport
+
+        init(_ server: InProcessTransport) { self.server = server }
+
+        func send(_ request: HTTPRequest) async throws(HTTPTransportError) -> HTTPResponse {
+            guard self.isSilent.load(ordering: .relaxed) else { return try await self.server.send(request) }
+            try? await Task.sleep(for: .seconds(3600))
+            throw HTTPTransportError(.connectionLost)
+        }
+    }
+
     @Test("a node's explanation has the exit status of any other, which says that pods are pending")
     func nodeStatus() async throws {
         let world = try await World()
@@ -167,6 +181,55 @@ struct PageAccessTests {
             }
             #expect(texts.first?.contains(words) == true, "\(texts)")
             #expect(texts.map { $0.contains("web") } == [false, true], "\(texts)")
+        }
+    }
+
+    /// Adds series about a team and about dollars, and returns those of them that the token gets.
+    private static func scrape(_ pages: ControllerPages, _ token: String?) async -> [String] {
+        let (metrics, names): (Metrics, [String]) = (pages.controller.metrics, ["berth_a", "berth_b_usd_total"])
+        metrics.set(Metrics.Family(names[0], .gauge, labels: ["tenant"], "A new label"), ["web"], to: 1)
+        metrics.set(Metrics.Family(names[1], .counter, "Dollars"), to: 1)
+        let headers: [(name: String, value: String)] = token.map { [("Authorization", "Bearer \($0)")] } ?? []
+        let answer: ServedAnswer = await pages.answer(.init(method: "GET", target: "/metrics", headers: headers))
+        guard case .bytes(let bytes) = answer.body else { return [] }
+        let text: String = String(decoding: bytes, as: UTF8.self)
+        #expect(answer.status == 200 && text.contains("berth_synced 1"))
+        return names.filter { text.contains("# TYPE \($0) ") }
+    }
+
+    @Test("series about teams and dollars need a token that may get /metrics or list all pods")
+    func metrics() async throws {
+        let world = try await World()
+        let tokens: [String?] = [
+            nil, "wrong", try await world.token("team", listingIn: "ml"),
+            try await world.token("local", listingIn: "ml", role: "scraper"),
+            try await world.token("admin", listingIn: nil),
+            try await world.token("prometheus", listingIn: nil, role: "scraper"),
+        ]
+        try await world.withPages { pages in
+            var counts: [Int] = []
+            for token in tokens { counts.append(await Self.scrape(pages, token).count) }
+            #expect(counts == [0, 0, 0, 0, 2, 2])
+        }
+    }
+
+    @Test("Prometheus keeps its series while tokens cannot be checked, and loses them with its right")
+    func metricsWithoutReviews() async throws {
+        let world = try await World()
+        let token: String = try await world.token("prometheus", listingIn: nil, role: "scraper")
+        let transport: SilentTransport = SilentTransport(world.transport)
+        try await world.withPages { pages in
+            var pages: ControllerPages = pages
+            pages.access = PageAccess(KubernetesClient(transport: transport))
+            #expect(await Self.scrape(pages, token).count == 2)
+            try await world.client.delete(
+                ResourcePath(
+                    apiVersion: "rbac.authorization.k8s.io/v1", plural: "clusterrolebindings", name: "prometheus"))
+            transport.isSilent.store(true, ordering: .relaxed)
+            #expect(await Self.scrape(pages, token).count == 2)
+            #expect(await Self.scrape(pages, "unknown").isEmpty)
+            transport.isSilent.store(false, ordering: .relaxed)
+            #expect(await Self.scrape(pages, token).isEmpty)
         }
     }
 

@@ -1,8 +1,10 @@
 """The control plane, its nodes, and Berth's release."""
 
 import pathlib
+import re
 import subprocess
 import time
+import urllib.request
 from collections.abc import Callable, Sequence
 from typing import TypeVar
 
@@ -126,7 +128,15 @@ class Cluster:
         return self.plane.text(f"/api/v1/namespaces/{NAMESPACE}/pods/{pod['metadata']['name']}/log")
 
     def metric(self, name: str) -> float:
-        """The sum of the metric's series."""
+        """The sum of the metric's series. The API server's proxy sends no token, so it would get none about teams."""
         pod = self.controller_pods()[0]["metadata"]["name"]
-        lines = self.plane.text(f"/api/v1/namespaces/{NAMESPACE}/pods/{pod}:8080/proxy/metrics").splitlines()
+        command = ["kubectl", "port-forward", "--namespace", NAMESPACE, f"pod/{pod}", ":8080"]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as forward:
+            try:
+                if not (address := re.search(r"127\.0\.0\.1:\d+", forward.stdout.readline())):
+                    raise Failure("kubectl port-forward did not start")
+                with urllib.request.urlopen(f"http://{address[0]}/metrics", timeout=10) as answer:
+                    lines = answer.read().decode().splitlines()
+            finally:
+                forward.kill()
         return sum(float(line.split()[-1]) for line in lines if line.startswith((f"{name} ", f"{name}{{")))

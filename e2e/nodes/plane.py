@@ -44,7 +44,7 @@ class Plane(RealPlane):
         path.write_text(json.dumps(document))
 
     def text(self, path: str) -> str:
-        """An answer that is not JSON: a log, or metrics."""
+        """An answer that is not JSON, such as a log."""
         connection = self.connect()
         connection.request("GET", path, headers={"Authorization": f"Bearer {TOKEN}"})
         answer = connection.getresponse()

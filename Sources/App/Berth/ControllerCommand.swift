@@ -45,7 +45,8 @@ struct ControllerCommand: AsyncParsableCommand {
     var httpListen = "127.0.0.1:8080"
 
     @Flag(
-        help: "Serve the page, /plan and /explain only to kubectl port-forward, and to tokens that may list the pods.")
+        help:
+            "Serve the pages, and metrics about teams and dollars, only to kubectl port-forward and authorized tokens.")
     var authorizePages = false
 
     @Option(help: #"File for the ports as JSON, {"extender":N,"http":N}, written once there is a plan."#)

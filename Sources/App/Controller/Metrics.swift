@@ -29,6 +29,18 @@ public final class Metrics: Sendable {
             self.labels = labels
             self.bounds = bounds
         }
+
+        /// Whether every client may read the series: they are about neither teams nor dollars. A new label counts as
+        /// one that names a team until it is listed here.
+        fileprivate var isOpen: Bool {
+            Self.openLabels.isSuperset(of: self.labels)
+                && !self.name.split(separator: "_").contains { $0 == "usd" || $0 == "team" }
+        }
+
+        private static let openLabels: Set<String> = [
+            "action", "capacity_type", "code", "commit", "door", "event", "instance_type", "limit", "pool", "reason",
+            "resource", "result", "rule", "signal", "start", "state", "verb", "version", "work",
+        ]
     }
 
     /// For calls: from 1 ms to 16 s, each bound twice the previous one.
@@ -78,8 +90,12 @@ public final class Metrics: Sendable {
     // MARK: Text
 
     /// `text/plain; version=0.0.4`, with families sorted by name and series by labels.
-    public func text() -> String {
-        let series = self.series.withLock { $0 }
+    public func text() -> String { Self.text(of: self.series.withLock { $0 }) }
+
+    /// `text` without the series about teams and dollars.
+    package func openText() -> String { Self.text(of: self.series.withLock { $0 }.filter(\.key.isOpen)) }
+
+    private static func text(of series: [Family: [[String]: Series]]) -> String {
         var lines: [String] = []
         for (family, byLabels) in series.sorted(by: { $0.key.name < $1.key.name }) {
             lines.append("# HELP \(family.name) \(family.help)")

@@ -4,7 +4,7 @@ import PlanReport
 import SchedulingModel
 
 extension ControllerPages {
-    /// The paths for the kubelet and Prometheus. Every other path is guarded.
+    /// The paths for the kubelet and Prometheus, which refuse no client. `/metrics` leaves out series instead.
     private static let openPaths: Set<String> = ["/healthz", "/livez", "/readyz", "/metrics"]
 
     /// The answer for a client that may not read everything; nil for a client that may.

@@ -65,9 +65,11 @@ struct ControllerPages: Sendable {
         case "/metrics":
             await self.controller.settleSpending()
             let counts = self.extender?.counts ?? .init()
+            let isTrusted: Bool = await self.access?.mayReadAllMetrics(request) ?? true
+            let text: String = isTrusted ? self.controller.metrics.text() : self.controller.metrics.openText()
             return .init(
                 headers: [("Content-Type", "text/plain; version=0.0.4")],
-                body: .bytes(Array(self.controller.metrics.text().utf8) + Array(Self.text(counts).utf8)))
+                body: .bytes(Array(text.utf8) + Array(Self.text(counts).utf8)))
         case "/": return await self.page()
         case "/page.json": return await self.pageDocument(unless: request.header("If-None-Match"))
         case "/plan":

@@ -22,14 +22,15 @@ final class PageAccess: Sendable {
 
     private let client: KubernetesClient
     private let reviewCount = Atomic(0)
+    /// The tokens that could read all metrics in the last hour, each with the time of its last review.
+    private let scrapers: Mutex<[String: ContinuousClock.Instant]> = Mutex([:])
 
     init(_ client: KubernetesClient) { self.client = client }
 
     /// - Parameter namespace: The namespace that the request is about; nil if it is about the whole cluster.
     func verdict(on request: ServedRequest, about namespace: String?) async -> Verdict {
         if request.isFromLoopback { return .everything }
-        let words = request.header("Authorization")?.split(separator: " ") ?? []
-        guard words.count == 2, words[0].lowercased() == "bearer" else {
+        guard let token = Self.token(of: request) else {
             return Self.askingForToken("this page needs kubectl port-forward, or a bearer token that may list pods")
         }
         let count = self.reviewCount.add(1, ordering: .relaxed).newValue
@@ -38,7 +39,7 @@ final class PageAccess: Sendable {
             return .refused(.text("\(Self.reviewLimit) tokens are being checked, the limit; try again\n", status: 429))
         }
         do throws(KubernetesError) {
-            guard let user = try await self.user(of: String(words[1])) else {
+            guard let user = try await self.user(of: token) else {
                 return Self.askingForToken("the API server does not accept the token")
             }
             if try await self.mayListPods(user, in: nil) { return .everything }
@@ -49,6 +50,44 @@ final class PageAccess: Sendable {
             let hint = error.status?.code == 403 ? ": Berth may not create TokenReviews and SubjectAccessReviews" : ""
             return .refused(.text("the API server did not check the token\(hint)\n", status: 503))
         }
+    }
+
+    /// Whether the client gets the series about teams and dollars: its user may get `/metrics`, or list all pods.
+    ///
+    /// Alerts matter most while the API server is down. So a review gets two seconds, well within Prometheus' timeout,
+    /// and without an answer the token's last review counts.
+    func mayReadAllMetrics(_ request: ServedRequest) async -> Bool {
+        if request.isFromLoopback { return true }
+        guard let token = Self.token(of: request) else { return false }
+        let isAllowed: Bool? = await withTaskGroup(of: Bool?.self) { group in
+            group.addTask { try? await self.reviewScraper(token) }
+            group.addTask {
+                try? await Task.sleep(for: .seconds(2))
+                return nil
+            }
+            defer { group.cancelAll() }
+            return await group.next() ?? nil
+        }
+        return self.scrapers.withLock { scrapers in
+            scrapers = scrapers.filter { $0.value.duration(to: .now) < .seconds(3600) }
+            if let isAllowed { scrapers[token] = isAllowed ? .now : nil }
+            return scrapers[token] != nil
+        }
+    }
+
+    /// Nil if too many reviews are in progress.
+    private func reviewScraper(_ token: String) async throws(KubernetesError) -> Bool? {
+        let count: Int = self.reviewCount.add(1, ordering: .relaxed).newValue
+        defer { self.reviewCount.subtract(1, ordering: .relaxed) }
+        guard count <= Self.reviewLimit else { return nil }
+        guard let user = try await self.user(of: token) else { return false }
+        if try await self.allows(user, ["nonResourceAttributes": ["verb": "get", "path": "/metrics"]]) { return true }
+        return try await self.mayListPods(user, in: nil)
+    }
+
+    private static func token(of request: ServedRequest) -> String? {
+        let words: [Substring] = request.header("Authorization")?.split(separator: " ") ?? []
+        return words.count == 2 && words[0].lowercased() == "bearer" ? String(words[1]) : nil
     }
 
     private static func askingForToken(_ message: String) -> Verdict {
@@ -65,9 +104,12 @@ final class PageAccess: Sendable {
 
     /// - Parameter namespace: Nil for all namespaces.
     private func mayListPods(_ user: JSONTree, in namespace: String?) async throws(KubernetesError) -> Bool {
-        var spec: JSONTree = [
-            "resourceAttributes": ["verb": "list", "resource": "pods", "namespace": .string(namespace ?? "")]
-        ]
+        try await self.allows(
+            user, ["resourceAttributes": ["verb": "list", "resource": "pods", "namespace": .string(namespace ?? "")]])
+    }
+
+    private func allows(_ user: JSONTree, _ attributes: JSONTree) async throws(KubernetesError) -> Bool {
+        var spec: JSONTree = attributes
         spec["user"] = user["username"]
         for key in ["uid", "groups", "extra"] { spec[key] = user[key] }
         let status = try await self.review("SubjectAccessReview", of: "authorization.k8s.io/v1", spec)

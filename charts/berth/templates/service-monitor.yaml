@@ -15,4 +15,46 @@ spec:
     - port: http
       path: /metrics
       interval: 15s
+{{- if include "berth.authorizesPages" . }}
+      authorization:
+        credentials: {name: berth-metrics, key: token}
+---
+# Prometheus' account, for the series about teams and dollars. Its token crosses the network unencrypted, so it has no other right.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: berth-metrics
+  namespace: {{ .Release.Namespace }}
+automountServiceAccountToken: false
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: berth-metrics
+  namespace: {{ .Release.Namespace }}
+  annotations:
+    kubernetes.io/service-account.name: berth-metrics
+type: kubernetes.io/service-account-token
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: berth-metrics
+rules:
+  - nonResourceURLs: [/metrics]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: berth-metrics
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: berth-metrics
+subjects:
+  - kind: ServiceAccount
+    name: berth-metrics
+    namespace: {{ .Release.Namespace }}
+{{- end }}
 {{- end }}

@@ -1,4 +1,4 @@
-# Serves the page, /plan and /explain only to kubectl port-forward, and to tokens that may list the pods.
+# Serves the pages, and metrics about teams and dollars, only to kubectl port-forward and authorized tokens.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
