@@ -26,7 +26,9 @@ extension PrometheusSettings {
         if let authorityFile { tls.authorities = try InputFile.bytes(readingFrom: authorityFile) }
         let transport: CurlTransport
         do throws(HTTPTransportError) {
-            transport = try CurlTransport(configuration: CurlConfiguration(server: self.url, tls: tls))
+            transport = try CurlTransport(
+                configuration: CurlConfiguration(server: self.url, tls: tls),
+                readAuthorities: { self.authorityFile.flatMap { try? InputFile.bytes(readingFrom: $0) } })
         } catch { throw InputError(path: self.url, found: "\(error)", expected: "a connection") }
         return PrometheusClient(transport: transport) { () throws(PrometheusError) in
             try self.authorization(variables)

@@ -32,6 +32,8 @@ package final class CertificateAuthority {
                 [
                     (NID_basic_constraints, "critical,CA:FALSE"), (NID_ext_key_usage, "serverAuth"),
                     (NID_subject_alt_name, "IP:127.0.0.1,DNS:\(hostName)"),
+                    // Tells apart the authorities of a bundle, which all have the same name.
+                    (NID_authority_key_identifier, "keyid"),
                 ]
             case .client: [(NID_basic_constraints, "critical,CA:FALSE"), (NID_ext_key_usage, "clientAuth")]
             }

@@ -19,8 +19,8 @@ final class CurlLoop: @unchecked Sendable {
         case start(CurlTransfer)
         case unpause(CurlTransfer)
         case cancel(CurlTransfer)
-        /// Ends the requests that have no total time limit, such as watches, unless they use this client certificate.
-        case endStreams(exceptWith: [UInt8])
+        /// Ends the requests that have no total time limit, such as watches, unless they use these settings.
+        case endStreams(exceptWith: CurlTLS)
         case shutDown
     }
 
@@ -112,13 +112,10 @@ final class CurlLoop: @unchecked Sendable {
             case .cancel(let transfer):
                 guard let handle = self.handles[ObjectIdentifier(transfer)] else { continue }
                 self.end(handle, .failure(HTTPTransportError(.cancelled)))
-            case .endStreams(let certificate):
+            case .endStreams(let tls):
                 for (handle, exchange) in self.exchanges
-                where exchange.transfer.request.limits.total == nil
-                    && exchange.transfer.configuration.tls.clientCertificate != certificate
-                {
-                    self.end(
-                        handle, .failure(HTTPTransportError(.connectionLost, "the client certificate was renewed")))
+                where exchange.transfer.request.limits.total == nil && exchange.transfer.configuration.tls != tls {
+                    self.end(handle, .failure(HTTPTransportError(.connectionLost, "the certificates were renewed")))
                 }
             case .shutDown: isOpen = false
             }

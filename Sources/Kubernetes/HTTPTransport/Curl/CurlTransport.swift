@@ -9,12 +9,26 @@ import Synchronization
 /// connection is closed, and every other exchange on it ends with `connectionLost`. A connection that is silent for one
 /// request is probably dead, and later requests must not use it.
 public final class CurlTransport: HTTPTransport {
+    /// Returns the current certificate authorities as PEM text, or nil if they cannot be read.
+    package typealias AuthorityReader = @Sendable () -> [UInt8]?
+
     private let loop: CurlLoop
     private let configuration: Mutex<CurlConfiguration>
+    private let readAuthorities: AuthorityReader?
 
     /// - Throws: `connectFailed` if libcurl or the thread cannot be started.
-    public init(configuration: CurlConfiguration) throws(HTTPTransportError) {
+    public convenience init(configuration: CurlConfiguration) throws(HTTPTransportError) {
+        try self.init(configuration: configuration, readAuthorities: nil)
+    }
+
+    /// A transport that follows a rotation of the server's certificate authority.
+    ///
+    /// - Parameter readAuthorities: Called after each TLS failure. Other authorities replace the known ones, with the
+    ///   same effect on running requests as `present`. A failed GET is then sent again. A write is not, because its
+    ///   caller may no longer have the right to send it.
+    package init(configuration: CurlConfiguration, readAuthorities: AuthorityReader?) throws(HTTPTransportError) {
         self.configuration = Mutex(configuration)
+        self.readAuthorities = readAuthorities
         self.loop = try CurlLoop.start()
     }
 
@@ -26,20 +40,36 @@ public final class CurlTransport: HTTPTransport {
     /// `connectionLost`. Otherwise they would remain on the old connection, where no short request could time out and
     /// reveal that the connection is dead.
     public func present(certificate: [UInt8], key: [UInt8]) {
+        self.changeTLS { ($0.clientCertificate, $0.clientKey) = (certificate, key) }
+    }
+
+    private func changeTLS(_ change: (inout CurlTLS) -> Void) {
         self.configuration.withLock { configuration in
-            guard configuration.tls.clientCertificate != certificate || configuration.tls.clientKey != key else {
-                return
-            }
-            configuration.tls.clientCertificate = certificate
-            configuration.tls.clientKey = key
-            self.loop.post(.endStreams(exceptWith: certificate))
+            let before: CurlTLS = configuration.tls
+            change(&configuration.tls)
+            if configuration.tls != before { self.loop.post(.endStreams(exceptWith: configuration.tls)) }
         }
     }
 
     public func send(_ request: HTTPRequest) async throws(HTTPTransportError) -> HTTPResponse {
         try Self.check(request)
-        let transfer = CurlTransfer(
-            request: request, configuration: self.configuration.withLock { $0 }, loop: self.loop)
+        let used: CurlConfiguration = self.configuration.withLock { $0 }
+        do throws(HTTPTransportError) {
+            return try await self.send(request, with: used)
+        } catch {
+            guard error.code == .tlsFailed, let authorities = self.readAuthorities?(), !authorities.isEmpty,
+                authorities != used.tls.authorities
+            else { throw error }
+            self.changeTLS { $0.authorities = authorities }
+            guard request.method == "GET" else { throw error }
+            return try await self.send(request, with: self.configuration.withLock { $0 })
+        }
+    }
+
+    private func send(
+        _ request: HTTPRequest, with configuration: CurlConfiguration
+    ) async throws(HTTPTransportError) -> HTTPResponse {
+        let transfer = CurlTransfer(request: request, configuration: configuration, loop: self.loop)
         let lifetime = CurlTransferLifetime(transfer)
         self.loop.post(.start(transfer))
         let head = try await transfer.head()

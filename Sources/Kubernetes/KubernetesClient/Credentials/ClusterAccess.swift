@@ -4,7 +4,10 @@ import KubernetesAPI
 
 /// The server address and credentials for one cluster.
 public struct ClusterAccess: Sendable {
-    public var server: CurlConfiguration
+    public var server: CurlConfiguration {
+        // Authorities that the caller has set are never replaced.
+        didSet { if self.server.tls.authorities != oldValue.tls.authorities { self.readAuthorities = nil } }
+    }
     public var credentials: any CredentialSource
     /// The namespace to use if the user names none.
     public var namespace: String
@@ -14,6 +17,8 @@ public struct ClusterAccess: Sendable {
     public var impersonation: Impersonation?
     /// The source of client certificates that replace the one in `server`.
     private var certificates: (any ClientCertificateSource)?
+    /// Reads the authorities in `server` again, from where they came.
+    private var readAuthorities: CurlTransport.AuthorityReader?
 
     public func client(
         options: KubernetesClientOptions = KubernetesClientOptions()
@@ -23,7 +28,7 @@ public struct ClusterAccess: Sendable {
         do throws(HTTPTransportError) {
             var options = options
             options.impersonation = options.impersonation ?? self.impersonation
-            let plain = try CurlTransport(configuration: self.server)
+            let plain = try CurlTransport(configuration: self.server, readAuthorities: self.readAuthorities)
             // If the caller has replaced the certificate in `server`, that certificate is used and never renewed.
             var transport: any HTTPTransport = plain
             if let source = self.certificates, let own = source.clientCertificate, own == self.server.tls.client {
@@ -44,16 +49,19 @@ public struct ClusterAccess: Sendable {
         guard let host = environment["KUBERNETES_SERVICE_HOST"], let port = environment["KUBERNETES_SERVICE_PORT"],
             !host.isEmpty, !port.isEmpty
         else { return nil }
-        guard let authorities = try? Data(contentsOf: URL(filePath: "\(folder)/ca.crt")) else {
-            throw .credentials("\(folder)/ca.crt cannot be read")
+        let readAuthorities: CurlTransport.AuthorityReader = {
+            (try? Data(contentsOf: URL(filePath: "\(folder)/ca.crt"))).map(Array.init)
         }
+        guard let authorities = readAuthorities() else { throw .credentials("\(folder)/ca.crt cannot be read") }
         let namespace = try? Data(contentsOf: URL(filePath: "\(folder)/namespace"))
         let address = host.contains(":") ? "[\(host)]" : host
-        return ClusterAccess(
+        var access: ClusterAccess = ClusterAccess(
             server: CurlConfiguration(
-                server: "https://\(address):\(port)", tls: CurlTLS(authorities: Array(authorities)), proxy: .none),
+                server: "https://\(address):\(port)", tls: CurlTLS(authorities: authorities), proxy: .none),
             credentials: TokenFile(path: "\(folder)/token"),
             namespace: namespace.map { String(decoding: $0, as: UTF8.self) } ?? "default", title: Self.inClusterTitle)
+        access.readAuthorities = readAuthorities
+        return access
     }
 
     public static let defaultServiceAccountFolder = Self.serviceAccount
@@ -86,7 +94,17 @@ public struct ClusterAccess: Sendable {
         if found.isEmpty, context == nil, let own = try Self.inCluster(environment: environment, folder: folder) {
             return own
         }
-        return try ClusterAccess(found, context: context, environment: environment, patience: patience)
+        var access: ClusterAccess = try ClusterAccess(
+            found, context: context, environment: environment, patience: patience)
+        let (name, server): (String, String?) = (access.title, try found.context(context).cluster.text("server"))
+        // The kubeconfig itself may hold the authorities. Its context may since have been given to another cluster.
+        access.readAuthorities = {
+            guard let cluster = try? Kubeconfig(readingFrom: paths).context(name).cluster,
+                cluster.text("server") == server
+            else { return nil }
+            return try? cluster.material("certificate-authority")
+        }
+        return access
     }
 }
 
@@ -136,6 +154,7 @@ extension ClusterAccess {
         self.credentials = credentials
         self.namespace = context.namespace ?? "default"
         self.title = context.name
+        self.readAuthorities = { [cluster = context.cluster] in try? cluster.material("certificate-authority") }
     }
 
     private static func credentials(
