@@ -16,6 +16,8 @@ extension ResourceKind {
                 "policy", "v1", "poddisruptionbudgets", "PodDisruptionBudget", namespaced: true, .statusAndGeneration),
             .priorityClasses,
             .init("coordination.k8s.io", "v1", "leases", "Lease", namespaced: true, .plain), .definitions,
+            // Stored only: no request is queued, and the built-in ones are missing.
+            .init("flowcontrol.apiserver.k8s.io", "v1", "flowschemas", "FlowSchema", namespaced: false, .status),
             .init("node.k8s.io", "v1", "runtimeclasses", "RuntimeClass", namespaced: false, .plain),
             .init("resource.k8s.io", "v1", "deviceclasses", "DeviceClass", namespaced: false, .generation),
             .init("resource.k8s.io", "v1", "resourceclaims", "ResourceClaim", namespaced: true, .status),
@@ -87,7 +89,6 @@ extension ResourceKind {
         .init("autoscaling", "v1", "horizontalpodautoscalers", "HorizontalPodAutoscaler", namespaced: true, .status),
         .init("networking.k8s.io", "v1", "ipaddresses", "IPAddress", namespaced: false, .plain),
         .init("networking.k8s.io", "v1", "servicecidrs", "ServiceCIDR", namespaced: false, .status),
-        .init("flowcontrol.apiserver.k8s.io", "v1", "flowschemas", "FlowSchema", namespaced: false, .status),
         .init(
             "flowcontrol.apiserver.k8s.io", "v1", "prioritylevelconfigurations", "PriorityLevelConfiguration",
             namespaced: false, .status),

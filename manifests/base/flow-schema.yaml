@@ -1,0 +1,24 @@
+# Without this, the Lease waits at the API server behind the slow calls of any other service account, and the leader loses it.
+apiVersion: flowcontrol.apiserver.k8s.io/v1
+kind: FlowSchema
+metadata:
+  name: berth-leader-election
+spec:
+  # As for the leader elections in kube-system.
+  matchingPrecedence: 200
+  priorityLevelConfiguration:
+    name: leader-election
+  distinguisherMethod:
+    type: ByUser
+  rules:
+    - subjects:
+        - kind: ServiceAccount
+          serviceAccount:
+            name: berth
+            namespace: berth-system
+      resourceRules:
+        - apiGroups: [coordination.k8s.io]
+          resources: [leases]
+          verbs: [get, create, update]
+          namespaces:
+            - berth-system
