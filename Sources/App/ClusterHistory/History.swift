@@ -56,8 +56,13 @@ package struct History: Codable, Equatable, Sendable {
         last.earlier = nil
         let dryRuns = (self.earlier ?? []) + (places && self.endSeconds > 0 ? [last] : [])
         next.places = places ? true : nil
-        next.earlier = dryRuns.max { $0.endSeconds - $0.startSeconds < $1.endSeconds - $1.startSeconds }.map { [$0] }
+        next.earlier = Self.longest(of: dryRuns).map { [$0] }
         return next
+    }
+
+    /// The first of those that are equally long.
+    static func longest(of histories: [History]) -> History? {
+        histories.max { $0.endSeconds - $0.startSeconds < $1.endSeconds - $1.startSeconds }
     }
 
     package var topology: Topology {
