@@ -123,7 +123,8 @@ class Plays:
         paths = [f"{rbac}/{kind}" for kind in ("clusterroles", "clusterrolebindings", "roles", "rolebindings")] + [
             f"{ADMISSION}/v1/mutatingwebhookconfigurations", f"{ADMISSION}/v1beta1/mutatingadmissionpolicies",
             f"{ADMISSION}/v1beta1/mutatingadmissionpolicybindings", "/apis/scheduling.k8s.io/v1/priorityclasses",
-            "/api/v1/serviceaccounts", "/api/v1/services", "/apis/apps/v1/deployments"]
+            "/api/v1/serviceaccounts", "/api/v1/services", "/apis/apps/v1/deployments",
+            "/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas"]
         left = [f"{path}/{one['metadata']['name']}" for path in paths if self.plane.finds(path)
                 for one in self.plane.call("GET", path)["items"] if one["metadata"]["name"].startswith("berth")]
         check("no right, webhook, policy or controller is left", not left, left)

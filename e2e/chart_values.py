@@ -29,6 +29,8 @@ NAMESPACE = "berth-system"
 RELEASED_COMMITS = ("43bcad1", "a945453a", "5ba47329", "52bcc539", "f32e6b73", "8d916cd7")
 # The last of them that did not derive rights from the configuration.
 LAST_WITHOUT_DERIVED_RIGHTS = "5ba47329"
+LAST_WITH_HISTORY_VOLUME = "0eeb002c"
+OWN_CLAIM = "PersistentVolumeClaim/berth-history"
 RIGHTS = {
     "buyNodes": "berth-buy-nodes", "clusterAPI": "berth-cluster-api", "allocateDevices": "berth-allocate-devices",
     "nodeClaims": "berth-node-claims", "provisioningRequests": "berth-provisioning-requests",
@@ -99,11 +101,15 @@ def intended_changes(commit: str, values: Json) -> Iterator[str]:
         yield "^/MutatingAdmissionPolicy"
         if values.get("dryRun"):
             yield "^/(Cluster)?Role/[^/]+/rules"
-    if values.get("history") and not values.get("dryRun"):
-        # The history now goes on after the switch, and its volume has one writer. The upgrade notes say so.
-        yield "^/Deployment/berth/spec/replicas|^/PodDisruptionBudget/berth$"
-        # So other pods serve the webhook.
-        yield "^/MutatingWebhookConfiguration/berth/.*/clientConfig/service/name$"
+    # Each pod has its own copy of the configuration. `failures` checks that.
+    yield "^/Deployment/berth/spec/template/spec/(volumes/0/(name|configMap)|containers/0/volumeMounts/0/name)$"
+    if values.get("history"):
+        # The history is now in ConfigMaps, so a new installation has no volume and two replicas. The upgrade notes
+        # say so, and `history` and `history_upgrade` check it.
+        yield "^/PersistentVolumeClaim/berth-history$|/securityContext/fsGroup$"
+        yield "^/Deployment/berth/spec/(replicas|strategy/rollingUpdate/max[A-Za-z]+)$"
+        yield "^/Deployment/berth/.*/(volumes/./(name|persistentVolumeClaim)|volumeMounts/./(name|mountPath)|args/.)$"
+        yield "^/[A-Za-z]+/berth-webhook(-pods)?$|^/MutatingWebhookConfiguration/berth/.*/clientConfig/service/name$"
     if commit == "43bcad1" and "priorityClassName" not in values:
         yield "/priorityClassName$"
 
@@ -180,6 +186,7 @@ class Checks:
             {"queue": {"ordr": "fair"}}, {"queue": {"order": "fast"}}, {"pools": "all"}, {"kind": "Other"},
             {"health": {"faultLimitPercent": 101}}, {"health": {"signals": [{"label": "a", "status": "True"}]}},
             {"queue": {"moves": "enabled", "reservations": "Never"}}, pools({}), pools(FLEET),
+            {"queue": {"guarantees": {"a": 8}, "ownerLabel": "team"}},
             pools(NODE_CLAIMS | CLUSTER_API), pools(None, None, name="twice"), pools(minNodes=3, maxNodes=2),
             pools(warmNodes=1, maxNodes=0), pools(zones=[]), pools(bootSeconds="5Gi")]
         wrong = [one for one in valid + invalid
@@ -252,24 +259,60 @@ class Checks:
         self.check("every pod gets the digest, node affinity and security context", not lost, lost)
 
     def history(self) -> None:
-        def effect(values: Json) -> tuple[int, list[str], bool]:
-            objects = self.render(values)
+        def effect(objects: Objects) -> tuple[list[str], bool]:
+            """The claims that Jobs import, and whether the chart has its own."""
             spec = objects["Deployment/berth"]["spec"]
-            claims = re.findall('"claimName": "(.*?)"', json.dumps(spec))
-            return spec["replicas"], claims, "PersistentVolumeClaim/berth-history" in objects
+            assert spec["replicas"] == 2 and "PodDisruptionBudget/berth" in objects, spec
+            assert "claimName" not in json.dumps(spec) and "--store-history" in json.dumps(spec), spec
+            return re.findall('"claimName": "(.*?)"', json.dumps(objects)), OWN_CLAIM in objects
 
-        for name, is_dry_run, history, expected in [
-            ("a dry run needs no volume", True, None, (2, [], False)),
-            ("a persistent history has one writer", True, {"persistent": True}, (1, ["berth-history"], True)),
-            ("an existing claim is used", True, {"existingClaim": "own"}, (1, ["own"], False)),
-            ("the history goes on after the switch", False, {"persistent": True}, (1, ["berth-history"], True)),
+        persistent = {"history": {"persistent": True}}
+        for name, objects, expected in [
+            ("a dry run needs no volume", self.render({"dryRun": True}), ([], False)),
+            ("nor does any new installation", self.render(persistent | {"packGPUs": True}), ([], False)),
+            ("an existing claim is imported", self.render({"history": {"existingClaim": "own"}}), (["own"], False)),
+            ("a rendered chart keeps its claim", parsed(self.chart.render(persistent)), (["berth-history"], True)),
         ]:
-            found = effect({"dryRun": is_dry_run, "history": history})
-            self.check(name, found == expected, found)
-        objects = self.render({"packGPUs": True, "history": {"persistent": True}})
-        wanted = {f"{kind}/berth-webhook" for kind in ("Deployment", "Service", "PodDisruptionBudget")}
-        called = objects["MutatingWebhookConfiguration/berth"]["webhooks"][0]["clientConfig"]["service"]["name"]
-        self.check("other pods serve its webhook", wanted <= set(objects) and called == "berth-webhook", called)
+            self.check(name, effect(objects) == expected, effect(objects))
+        rules = self.render({"dryRun": True})["Role/berth-history"]["rules"]
+        self.check("a dry run may write its history, and no other ConfigMap", all(
+            "patch" in rule["verbs"] and all(name.startswith("berth-controller-history") for name in names)
+            for rule in rules for names in [rule["resourceNames"] or [""]]), rules)
+
+    def history_upgrade(self) -> None:
+        if not (chart := self.released_chart(LAST_WITH_HISTORY_VOLUME)):
+            return
+        values = {"dryRun": True, "history": {"persistent": True, "storageClass": "slow"}}
+        before = parsed({".yaml": self.cluster.install(chart, "berth", values, create_namespace=True)["manifest"]})
+        try:
+            for option in ("reuse_values", "reset_values"):
+                release = self.cluster.upgrade(self.path, "berth", {"dryRun": True}, **{option: True})
+                objects = parsed({".yaml": release["manifest"]})
+                jobs = [one for one in objects.values() if one["kind"] == "Job" and "berth-history" in json.dumps(one)]
+                self.check(f"an upgrade with {option} keeps the history's claim, and imports it",
+                           objects.get(OWN_CLAIM) == before[OWN_CLAIM] and len(jobs) == 1, list(objects))
+        finally:
+            self.cluster.uninstall("berth")
+
+    def failures(self) -> None:
+        """No single failure stops both controllers."""
+        objects = self.render({"configuration": {"preemption": "never"}, "replicas": 4, "tolerations": [{"key": "a"}]})
+        spec = objects["Deployment/berth"]["spec"]
+        pod, annotations = spec["template"]["spec"], spec["template"]["metadata"]["annotations"]
+        self.check("a controller stops only when its successor is ready",
+                   spec.get("strategy", {}).get("rollingUpdate", {}).get("maxUnavailable") == 0, spec)
+        self.check("a pod that restarts reads the configuration with which it was created",
+                   annotations.get("berth.yaml") == objects["ConfigMap/berth"]["data"]["berth.yaml"]
+                   and "annotations['berth.yaml']" in json.dumps(pod["volumes"][0]), pod["volumes"])
+        self.check("the pods of a rollout avoid each other's node",
+                   pod["topologySpreadConstraints"][0].get("matchLabelKeys") == ["pod-template-hash"])
+        seconds = [one.get("tolerationSeconds") for one in pod["tolerations"]]
+        self.check("pods leave a dead node soon, unless the user's tolerations differ", seconds == [None, 30, 30])
+        name = "FlowSchema/berth-leader-election"
+        shown = [name in self.render(one) for one in ({}, {"flowSchema": False}, {"dryRun": True})]
+        self.check("the Lease has a FlowSchema, which can be turned off", shown == [True, False, False], shown)
+        manifest = yaml.safe_load(pathlib.Path("manifests/base/flow-schema.yaml").read_text())
+        self.check("the manifests have the same", objects.get(name) == manifest, manifest)
 
     def rendering(self) -> None:
         hooks = [name for name, one in parsed(self.chart.render({})).items() if "helm.sh/hook" in json.dumps(one)]
@@ -324,7 +367,8 @@ def main() -> int:
     with cluster, tempfile.TemporaryDirectory() as folder:
         checks = Checks(sys.argv[1], (sys.argv[2:] or ["charts/berth"])[0], cluster, pathlib.Path(folder))
         for group in (checks.derived_rights, checks.platform_values, checks.rendering, checks.released_values,
-                      checks.history, checks.upgrades, checks.configurations):
+                      checks.history, checks.history_upgrade, checks.failures, checks.upgrades,
+                      checks.configurations):
             try:
                 group()
             except helm.HelmError as error:

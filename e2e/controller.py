@@ -98,6 +98,8 @@ def deploy(server, folder):
     print(f"e2e: {len(known)} objects applied; not served here: {', '.join(passed_over)}", flush=True)
     deployment = next(o for o in objects if o["kind"] == "Deployment")["spec"]["template"]["spec"]
     assert deployment["serviceAccountName"] == ACCOUNT
+    # With a fixed name, an old pod that restarts would read a new configuration, which it may refuse.
+    assert deployment["volumes"][0]["configMap"]["name"].startswith("berth-")
     configuration = folder / "berth.yaml"
     configuration.write_text(next(o for o in objects if o["kind"] == "ConfigMap")["data"]["berth.yaml"])
     places = {"/etc/berth/berth.yaml": str(configuration), ":8080": "127.0.0.1:0"}

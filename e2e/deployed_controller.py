@@ -22,7 +22,9 @@ class Controller:
         self.log = open(folder / "controller.log", "a")
         self.apply("manifests/base")
         deployment = plane.call("GET", f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{ACCOUNT}")
-        configuration = plane.call("GET", f"/api/v1/namespaces/{NAMESPACE}/configmaps/berth")
+        name = deployment["spec"]["template"]["spec"]["volumes"][0]["configMap"]["name"]
+        self.configuration_path = f"/api/v1/namespaces/{NAMESPACE}/configmaps/{name}"
+        configuration = plane.call("GET", self.configuration_path)
         (folder / "berth.yaml").write_text(configuration["data"]["berth.yaml"])
         places = {"/etc/berth/berth.yaml": str(folder / "berth.yaml"), ":8080": "127.0.0.1:0"}
         self.arguments = []

@@ -102,9 +102,10 @@ class Release:
             found: Json = self.plane.call("GET", f"{group}/namespaces/{NAMESPACE}/{plural}/berth")
             return found
 
-        spec = get("/apis/apps/v1", "deployments")["spec"]["template"]["spec"]
+        template = get("/apis/apps/v1", "deployments")["spec"]["template"]
+        spec = template["spec"]
         service = get("/api/v1", "services")["spec"]
-        (self.folder / "berth.yaml").write_text(get("/api/v1", "configmaps")["data"]["berth.yaml"])
+        (self.folder / "berth.yaml").write_text(template["metadata"]["annotations"]["berth.yaml"])
         # The controller listens where kube-proxy would take the calls of the Service.
         numbers = {port["name"]: str(port["containerPort"]) for port in spec["containers"][0]["ports"]}
         addresses = {numbers[port["targetPort"]]: f"{service['clusterIP']}:{port['port']}"

@@ -58,7 +58,7 @@ class SharingPlays(LeaderFirstPlays):
         """The commands of docs/guides/share-between-teams.md. The play does what its `helm upgrade` would."""
         settings = (self.folder / "berth.yaml").read_text()
         shared = f"{settings}\nqueue: {{guarantees: {{vision: 64, speech: 32}}}}\n"
-        self.plane.call("PATCH", "/api/v1/namespaces/berth-system/configmaps/berth", {"data": {"berth.yaml": shared}},
+        self.plane.call("PATCH", self.controller.configuration_path, {"data": {"berth.yaml": shared}},
                         "application/merge-patch+json")
         self.restart_with(shared)
         guide = pathlib.Path("docs/guides/share-between-teams.md").read_text()

@@ -15,8 +15,7 @@ private struct SetUp: Sendable {
     var configuration = "prometheus: {url: 'http://prometheus.test'}"
     var arguments = ""
     var readyCount = 2
-    /// Further fields in the spec of the controller's unbound PersistentVolumeClaim; nil if it has no claim.
-    var claim: String?
+    var configurationName: String = "berth"
     /// Replaces text in `rbac.yaml`.
     var editOfRights = ("", "")
     var renewsLease = true
@@ -24,7 +23,6 @@ private struct SetUp: Sendable {
     var hasAutoscaler = false
     var hasGPUNodes = true
     var hasWebhook = true
-    var webhookService = "berth"
     var hasPolicy = false
     var selector = ""
     /// The namespace in which pods get the gate.
@@ -92,13 +90,9 @@ private struct SetUp: Sendable {
         var rights = try String(contentsOf: path.standardized, encoding: .utf8)
         if !self.editOfRights.0.isEmpty { rights = rights.replacing(self.editOfRights.0, with: self.editOfRights.1) }
         for object in rights.split(separator: "\n---\n") { try await self.create(String(object)) }
-        try await self.create("v1/ConfigMap", "berth", in: home, #"data: {berth.yaml: "\#(self.configuration)"}"#)
-        if let claim {
-            try await self.create(
-                "v1/PersistentVolumeClaim", "berth-history", in: home,
-                "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, \(claim)}")
-        }
-        let volume = self.claim == nil ? "" : "{name: h, persistentVolumeClaim: {claimName: berth-history}}"
+        try await self.create(
+            "v1/ConfigMap", self.configurationName, in: home, #"data: {berth.yaml: "\#(self.configuration)"}"#)
+        let volume: String = "{name: configuration, configMap: {name: \(self.configurationName)}}"
         try await self.create(
             "apps/v1/Deployment", "berth", in: home,
             """
@@ -138,7 +132,7 @@ private struct SetUp: Sendable {
         if self.hasWebhook {
             transport.objects["/mutatingwebhookconfigurations/berth"] =
                 "webhooks: [{name: pack-gpus.berth.dev, namespaceSelector: {\(self.selector)}, "
-                + "clientConfig: {service: {name: \(self.webhookService)}}}]"
+                + "clientConfig: {service: {name: berth}}}]"
         }
         if self.hasPolicy { transport.objects["/mutatingadmissionpolicybindings/berth-hold-gangs"] = "spec: {}" }
         guard let ownRules else { return KubernetesClient(transport: transport) }
@@ -237,9 +231,6 @@ struct CheckRunTests {
         },
         Case("a lease that is not renewed", "leader NoLeader", "logs deployment/berth") { $0.renewsLease = false },
         Case("a webhook that does not answer", "gate GateNotAdded", "port 10250") { $0.gatedNamespace = nil },
-        Case("a webhook with its own pods", "gate GateNotAdded", "of Deployment berth-webhook,") {
-            ($0.webhookService, $0.gatedNamespace) = ("berth-webhook", nil)
-        },
         Case("a binding without its policy", "gate GateNotAdded", "the policy berth-hold-gangs") {
             ($0.hasWebhook, $0.hasPolicy, $0.gatedNamespace) = (false, true, nil)
         },
@@ -272,11 +263,11 @@ struct CheckRunTests {
             $0.configuration = "queue: {ordr: fair}"
         },
         Case("no ready replica", "controller NotReady", "describe pods") { $0.readyCount = 0 },
-        Case("no storage class", "controller NotReady", "berth-history is not bound, and has no storage class") {
-            ($0.readyCount, $0.claim) = (0, "")
+        Case("a misspelled setting in Kustomize's ConfigMap", "controller InvalidConfiguration", "ordr") {
+            ($0.configuration, $0.configurationName) = ("queue: {ordr: fair}", "berth-5f7h8k9m2b")
         },
-        Case("a claim that is not bound", "controller NotReady", "describe pvc berth-history") {
-            ($0.readyCount, $0.claim) = (0, "storageClassName: slow")
+        Case("no right to store the history", "rights MissingRights", "manifests/base/history.yaml") {
+            $0.arguments = "--store-history"
         },
         Case("a user who may not review rights", "rights NotChecked", "subjectaccessreviews") {
             $0.ownRules = Self.leastRules.replacing("subjectaccessreviews, ", with: "")

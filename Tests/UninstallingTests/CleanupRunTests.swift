@@ -275,13 +275,6 @@ struct CleanupRunTests {
         #expect(Remains.policies(["other"]).isEmpty)
     }
 
-    @Test("the webhook's own Deployment is named while it has replicas", arguments: [0, 2])
-    func webhook(replicas: Int) async throws {
-        try await self.deployment("berth-webhook", replicas: replicas)
-        let output = try await self.run().standardOutput
-        #expect(output.contains("kubectl -n default scale deployment berth-webhook --replicas=0") == (replicas > 0))
-    }
-
     @Test("a caller that may not list admission policies still removes the gates")
     func forbiddenPolicies() async throws {
         try await self.pod("a", spec: Self.gated)

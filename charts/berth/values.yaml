@@ -12,14 +12,14 @@ image:
 # As in a pod.
 imagePullSecrets: []
 
-# Plan and explain, and write nothing.
+# Plan and explain, and write only the history.
 dryRun: false
 history:
-  # Keeps the history on a 1 GiB volume, also across the switch. The controller then has one replica.
+  # Keeps the claim `berth-history` of an earlier build, and imports it. Only tools that render the chart need this.
   persistent: false
-  # Empty selects the default class.
+  # That claim's class.
   storageClass: ""
-  # Your own PersistentVolumeClaim for the history.
+  # Your own PersistentVolumeClaim with a history to import.
   existingClaim: ""
 # Berth places every new pod that requests or claims an accelerator, see docs/guides/pack-gpus.md. No effect in a dry run.
 packGPUs: false
@@ -58,6 +58,8 @@ apiServerPorts: [443, 6443, 8443, 16443]
 
 # Every replica watches and plans, one acts.
 replicas: 2
+# A FlowSchema, so that slow calls of others do not delay the Lease.
+flowSchema: true
 # The chart creates the class `berth`.
 priorityClassName: berth
 # As in a container.
@@ -72,9 +74,9 @@ tolerations: []
 affinity: {}
 # Labels of all pods.
 podLabels: {}
-# Annotations of the pods of the controller and the webhook.
+# Annotations of the controller's pods.
 podAnnotations: {}
-# Additions such as `fsGroup`. The user is the image's, 65532, or the one that OpenShift assigns. Outside OpenShift, `history` sets `fsGroup`.
+# Additions such as `fsGroup`. The user is the image's, 65532, or the one that OpenShift assigns.
 podSecurityContext: {}
 serviceAccount:
   # For example `eks.amazonaws.com/role-arn`.

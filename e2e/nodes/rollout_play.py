@@ -7,7 +7,6 @@ import time
 import names
 from cluster import NAMESPACE, Cluster
 from scene import PODS, Scene, expect, template
-from switch_play import add_volume
 
 ROLLOUT_COUNT = 4
 CALLER_COUNT = 2
@@ -29,8 +28,7 @@ def wait_for_deployments(cluster: Cluster) -> None:
 def no_pod_passes(scene: Scene) -> None:
     """Every new GPU pod gets the gate during helm upgrade and rollout restart."""
     cluster, ungated_count = scene.cluster, 0
-    add_volume(scene, "rollouts")
-    for setting in ("replicas=2", "replicas=1", "history.persistent=true"):
+    for setting in ("replicas=2", "replicas=1"):
         values, is_over = ("packGPUs=true", setting), threading.Event()
         cluster.install_berth(*values)
         wait_for_deployments(cluster)

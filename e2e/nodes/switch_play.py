@@ -106,16 +106,6 @@ def read_comparison(cluster: Cluster) -> Json:
             forward.kill()
 
 
-def add_volume(scene: Scene, name: str) -> None:
-    """The cluster has no storage class. The folder is root's, as on a new disk."""
-    folder = scene.cluster.folder / name
-    folder.mkdir(mode=0o755)
-    on_system = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["system"]}]}
-    scene.create("/api/v1/persistentvolumes", {"metadata": {"name": name}, "spec": {
-        "capacity": {"storage": "1Gi"}, "accessModes": ["ReadWriteOnce"], "local": {"path": str(folder)},
-        "nodeAffinity": {"required": {"nodeSelectorTerms": [on_system]}}}})
-
-
 def observe_then_place(scene: Scene) -> None:
     """200 jobs under kube-scheduler, then under Berth: prints the prediction beside the result (12 minutes)."""
     cluster, jobs = scene.cluster, random_jobs(scene.chance)
@@ -124,14 +114,13 @@ def observe_then_place(scene: Scene) -> None:
     for node, rack in racks.items():
         labels = {names.RACK: rack, "node.kubernetes.io/instance-type": "p4d.24xlarge"}
         cluster.patch(f"{NODES}/{node}", {"metadata": {"labels": labels}})
-    add_volume(scene, "history")
-    cluster.install_berth("dryRun=true", "history.persistent=true")
+    cluster.install_berth("dryRun=true")
     first_runs = run_jobs(scene, "before", jobs)
     cluster.restart_berth()
     comparison = read_comparison(cluster)
     expect(comparison["jobs"] >= JOB_COUNT, f"after a restart, the history has {comparison['jobs']} jobs")
 
-    cluster.install_berth("packGPUs=true", "history.persistent=true")
+    cluster.install_berth("packGPUs=true")
     until("berth check passes", lambda: "No problems" in cluster.run(cluster.folder / "berth", "check", codes=(0, 1)))
     second_runs = run_jobs(scene, "after", jobs)
 

@@ -8,6 +8,9 @@ metadata:
 spec:
   # Every replica watches and plans, one acts; the other is there within a lease (15 s).
   replicas: 2
+  # A controller stops only when its successor is ready, so a refused setting replaces none.
+  strategy:
+    rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
   selector:
     matchLabels:
       app.kubernetes.io/name: berth
@@ -18,6 +21,10 @@ spec:
     spec:
       serviceAccountName: berth
       priorityClassName: berth
+      tolerations:
+        # If both replicas are on a dead node, replace them sooner than after the usual five minutes.
+        - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
+        - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -30,6 +37,7 @@ spec:
             - controller
             - --config=/etc/berth/berth.yaml
             - --http-listen=:8080
+            - --store-history
           ports:
             - name: http
               containerPort: 8080
@@ -70,6 +78,8 @@ spec:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
+          # Counting the old pods of a rollout could put both new ones on one node.
+          matchLabelKeys: [pod-template-hash]
           labelSelector:
             matchLabels:
               app.kubernetes.io/name: berth

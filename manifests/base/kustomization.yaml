@@ -8,11 +8,18 @@ resources:
   - service-account.yaml
   - rbac.yaml
   - free-gpus.yaml
-  - configuration.yaml
+  - history.yaml
+  - flow-schema.yaml
   - deployment.yaml
   - disruption-budget.yaml
   - service.yaml
   - network-policy.yaml
+# Each configuration gets a ConfigMap with its own name, so that an old pod that restarts never reads a new one.
+configMapGenerator:
+  - name: berth
+    namespace: berth-system
+patches:
+  - path: configuration.yaml
 images:
   - name: berth
     newName: berth

@@ -10,14 +10,12 @@ package import Services
 /// It gates every pod that it is asked about. The API server selects these pods, with the same conditions as in the
 /// admission policy. The webhook keeps no state, and never refuses a pod.
 package struct AdmissionWebhook: Sendable {
-    /// The name of the MutatingWebhookConfiguration.
+    /// The name of the MutatingWebhookConfiguration, and of the Service through which the API server calls.
     static let name = "berth"
 
     private let gate: String
-    private let service: String
 
-    /// - Parameter service: The name of the Service through which the API server calls.
-    package init(gate: String, service: String = "berth") { (self.gate, self.service) = (gate, service) }
+    package init(gate: String) { self.gate = gate }
 
     /// The server, with a new certificate, and the service that makes the API server trust this certificate.
     ///
@@ -29,7 +27,7 @@ package struct AdmissionWebhook: Sendable {
         onReady: @escaping @Sendable (Int) -> Void = { _ in }, onProblem: @escaping @Sendable (String) -> Void
     ) throws -> [any Service] {
         let authority = try CertificateAuthority()
-        let identity = try authority.server(hostName: "\(self.service).\(namespace).svc")
+        let identity = try authority.server(hostName: "\(Self.name).\(namespace).svc")
         var configuration = HTTPServerConfiguration(
             host: host, port: port, tls: .init(certificateChain: identity.certificate, key: identity.key))
         // The API server accepts no pod above 3 MiB.

@@ -28,7 +28,7 @@ struct Berth: AsyncParsableCommand {
             SimulateCommand.self, AdviseCommand.self, UsageCommand.self, AuditCommand.self, CleanupCommand.self,
             CheckCommand.self, PauseCommand.self, ResumeCommand.self, DrainCommand.self, CompareCommand.self,
             SnapshotCommand.self,
-            NamesCommand.self, WebhookCommand.self,
+            NamesCommand.self, ImportHistoryCommand.self,
             VersionCommand.self,
         ])
 

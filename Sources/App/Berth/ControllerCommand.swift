@@ -63,6 +63,9 @@ struct ControllerCommand: AsyncParsableCommand {
         completion: .directory)
     var historyDir: String?
 
+    @Flag(help: "Keep the history in ConfigMaps that all replicas share. Even a dry run writes these.")
+    var storeHistory: Bool = false
+
     func validate() throws {
         let addresses = [
             ("--webhook-listen", self.webhookListen), ("--extender-listen", self.extenderListen),
@@ -102,6 +105,7 @@ struct ControllerCommand: AsyncParsableCommand {
         request.webhookListen = self.webhookListen
         request.authorizesPages = self.authorizePages
         request.historyFolder = self.historyDir
+        request.storesHistory = self.storeHistory
         request.compare = CompareRun.texts
         try await self.serve { try await ControllerRun(request).run() }
     }

@@ -68,7 +68,10 @@ final class ComparisonPages: Sendable {
             if case .replaying = state { return }
             if case .done(_, let freshUntil) = state, ContinuousClock.now < freshUntil { return }
             state = .replaying(progress: "replaying the history")
-            Task { await self.thread.run { self.replay() } }
+            Task {
+                await self.keeper.refresh()
+                await self.thread.run { self.replay() }
+            }
         }
     }
 

@@ -33,6 +33,7 @@ package struct ControllerRun {
         let leaseNamespace: String?
         let dryRun: Bool
         package var historyFolder: String?
+        package var storesHistory: Bool = false
         /// With this, the controller keeps a history.
         package var compare: HistoryComparer?
 
@@ -69,8 +70,10 @@ package struct ControllerRun {
         settings.pools = await search?.news() ?? settings.pools
         let buying = await ConfiguredBuying(&settings, client, journal)
         let extender = self.request.extenderListen == nil ? nil : SchedulerExtender(configuration: settings)
-        let comparison = try await self.comparison(settings, journal)
         var options = self.options(access, buying)
+        let stored: StoredHistory? =
+            self.request.storesHistory ? try StoredHistory(access, namespace: options.leaseNamespace) : nil
+        let comparison = try await self.comparison(settings, stored, journal)
         options.servesExtender = extender != nil
         if let keeper = comparison?.keeper {
             options.onChanges = { keeper.take($0) }
@@ -110,8 +113,11 @@ package struct ControllerRun {
         services.append(PortsService(ports: ports, pages: pages))
         if let address = self.request.webhookListen.flatMap(ListenAddress.init) {
             services += try AdmissionWebhook(gate: settings.placementGate).services(
-                host: address.host, port: address.port, namespace: self.options(access, buying).leaseNamespace,
-                client: client, onProblem: journal.warnOfUnpublishedCertificate)
+                host: address.host, port: address.port, namespace: options.leaseNamespace, client: client,
+                onProblem: {
+                    journal.log(
+                        .warning, "webhook certificate not published; new pods may get no gate", [("error", $0)])
+                })
         }
         if let comparison { services.append(comparison.keeper) }
         if let feed { services.append(feed) }
@@ -135,11 +141,12 @@ package struct ControllerRun {
     }
 
     private func comparison(
-        _ settings: BerthConfiguration, _ journal: Journal
+        _ settings: BerthConfiguration, _ stored: StoredHistory?, _ journal: Journal
     ) async throws(InputError) -> ComparisonPages? {
         guard let compare = self.request.compare else { return nil }
         let keeper = try await HistoryKeeper(
-            folder: self.request.historyFolder, places: !self.request.dryRun, settings: settings, journal: journal)
+            folder: self.request.historyFolder, stored: stored, places: !self.request.dryRun, settings: settings,
+            journal: journal)
         return ComparisonPages(keeper, settings: settings, compare: compare)
     }
 

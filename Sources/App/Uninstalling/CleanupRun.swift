@@ -87,7 +87,6 @@ package struct CleanupRun: Sendable {
         lines += Remains.pods(pods) + Remains.protectedNodes(nodes, busy: busy) + Remains.machines(claims, nodes: nodes)
         let bindings = await Self.policyBindings(client)
         lines += Remains.policies(bindings)
-        if await self.hasWebhookReplicas(client) { lines += Remains.webhook(in: self.namespace) }
         let errors = results.compactMap { result in result.error.map { "error: \(result.step.title): \($0)" } }
         warnings += leases.map(\.key.namespace).filter { $0 != self.namespace }.map {
             "warning: Berth has run in the namespace \($0); --namespace \($0) lists the machines that it bought there"
@@ -132,7 +131,8 @@ package struct CleanupRun: Sendable {
     ) async throws(KubernetesError) -> Bool {
         guard leases.allSatisfy({ $0.key.namespace == self.namespace }) else { return false }
         do throws(KubernetesError) {
-            _ = try await client.get(self.deployment("berth"))
+            _ = try await client.get(
+                ResourcePath(apiVersion: "apps/v1", plural: "deployments", namespace: self.namespace, name: "berth"))
             return false
         } catch {
             guard error.status?.code == 404 else { throw error }
@@ -148,16 +148,6 @@ package struct CleanupRun: Sendable {
             guard error.status?.code == 404 else { throw error }
             return []
         }
-    }
-
-    /// False also if the caller may not read that Deployment, like the Job of `helm uninstall`.
-    private func hasWebhookReplicas(_ client: KubernetesClient) async -> Bool {
-        guard let deployment = try? await client.get(self.deployment("berth-webhook")) else { return false }
-        return JSONTree(deployment.root)[path: ["spec", "replicas"]]?.integer != 0
-    }
-
-    private func deployment(_ name: String) -> ResourcePath {
-        ResourcePath(apiVersion: "apps/v1", plural: "deployments", namespace: self.namespace, name: name)
     }
 
     /// A running controller would write its taints again, and would see its gangs start in part.

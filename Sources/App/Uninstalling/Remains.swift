@@ -36,15 +36,6 @@ enum Remains {
         return ["", heading, "  kubectl delete mutatingadmissionpolicybinding " + names.joined(separator: " ")]
     }
 
-    /// The Deployment `berth-webhook`, which gates pods also while the controller is down.
-    static func webhook(in namespace: String) -> [String] {
-        [
-            "",
-            "The Deployment berth-webhook still gates new pods. Uninstall Berth, make it a dry run, or run this before cleanup:",
-            "  kubectl -n \(namespace) scale deployment berth-webhook --replicas=0",
-        ]
-    }
-
     /// The machines that the launch claims name.
     static func machines(_ claims: [ManifestObject], nodes: [ManifestObject]) -> [String] {
         var nodeNames: [MachineID: String] = [:]

@@ -4,6 +4,9 @@
 {{- if and (eq (lower (toString $queue.moves)) "enabled") (eq (lower (toString $queue.reservations)) "never") }}
 {{- fail "configuration.queue.moves: expected never, because queue.reservations is never" }}
 {{- end }}
+{{- if and $queue.guarantees $queue.ownerLabel }}
+{{- fail "configuration.queue.ownerLabel: expected none beside guarantees, because any user can set a label" }}
+{{- end }}
 {{- $names := dict }}
 {{- range $index, $pool := ternary .pools list (kindIs "slice" .pools) }}
 {{- $path := printf "configuration.pools[%d]" $index }}

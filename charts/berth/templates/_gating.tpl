@@ -17,11 +17,6 @@ webhook
 {{- end -}}
 {{- end }}
 
-{{- /* The Service that answers the webhook's calls. Empty without a webhook. */}}
-{{- define "berth.webhookService" -}}
-{{- if eq (include "berth.gating" .) "webhook" }}berth{{ if include "berth.historyClaim" . }}-webhook{{ end }}{{ end }}
-{{- end }}
-
 {{- /* The matchConditions of one rule. Takes a list of the chart's context and the rule. */}}
 {{- define "berth.gateConditions" -}}
 {{- $root := first . }}

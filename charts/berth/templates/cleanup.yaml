@@ -1,6 +1,6 @@
 {{- /*
 `helm uninstall` runs `berth cleanup` last, when nothing adds gates or taints any more. The controller's account is gone by then, so the Job brings
-its own. A dry run has written nothing, and gets no right to write.
+its own. A dry run leaves no such marks.
 */}}
 {{- define "berth.cleanupRights" -}}
 annotations:

@@ -1,4 +1,3 @@
-{{- $history := include "berth.historyClaim" . -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -7,15 +6,11 @@ metadata:
   labels:
     app.kubernetes.io/name: berth
 spec:
-  {{- if $history }}
-  # The history has one writer, and its volume one node.
-  replicas: 1
-  strategy:
-    rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
-  {{- else }}
   # Every replica watches and plans, one acts; the other is there within a lease (15 s).
   replicas: {{ .Values.replicas }}
-  {{- end }}
+  # A controller stops only when its successor is ready, so a refused setting replaces none.
+  strategy:
+    rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
   selector:
     matchLabels:
       app.kubernetes.io/name: berth
@@ -25,7 +20,9 @@ spec:
         {{- /* The controller checks its right to suspend Jobs only at its start. */}}
         {{- $suspendJobs := ternary (toString .Values.suspendJobs) "" (kindIs "bool" .Values.suspendJobs) }}
         {{- $checksum := dict "checksum/configuration" (print (toYaml .Values.configuration) $suspendJobs | sha256sum) }}
-        {{- merge $checksum (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
+        {{- /* Each pod carries its configuration. With the ConfigMap, an old pod that restarts would read the new one. */}}
+        {{- $configuration := dict "berth.yaml" (print (toYaml .Values.configuration) "\n") }}
+        {{- merge $checksum $configuration (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
       labels:
         {{- include "berth.podLabels" (list . "berth") | nindent 8 }}
     spec:
@@ -41,10 +38,13 @@ spec:
       nodeSelector:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.tolerations }}
       tolerations:
+        {{- with .Values.tolerations }}
         {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- end }}
+        # If both replicas are on a dead node, replace them sooner than after the usual five minutes.
+        - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
+        - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
       terminationGracePeriodSeconds: 30
       {{- with include "berth.affinity" . | fromJson }}
       affinity:
@@ -60,6 +60,7 @@ spec:
             - controller
             - --config=/etc/berth/berth.yaml
             - --http-listen=:8080
+            - --store-history
             {{- if include "berth.authorizesPages" . }}
             - --authorize-pages
             {{- end }}
@@ -70,15 +71,11 @@ spec:
             {{- end }}
             {{- end }}
             {{- if eq (include "berth.gating" .) "webhook" }}
-            {{- /* Also beside berth-webhook, so that turning the history off lets no pod pass. */}}
             # The kubelet's port, because the firewalls of managed control planes let it through.
             - --webhook-listen=:10250
             {{- end }}
             {{- if .Values.dryRun }}
             - --dry-run
-            {{- end }}
-            {{- if $history }}
-            - --history-dir=/var/lib/berth
             {{- end }}
           {{- with .Values.env }}
           env:
@@ -117,7 +114,7 @@ spec:
             capabilities:
               drop: [ALL]
           volumeMounts:
-            - name: configuration
+            - name: own-configuration
               mountPath: /etc/berth
               readOnly: true
             {{- if .Values.extender.tlsSecret }}
@@ -125,26 +122,19 @@ spec:
               mountPath: /etc/berth-extender
               readOnly: true
             {{- end }}
-            {{- if $history }}
-            - name: history
-              mountPath: /var/lib/berth
-            {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
-        - name: configuration
-          configMap:
-            name: berth
+        - name: own-configuration
+          downwardAPI:
+            items:
+              - path: berth.yaml
+                fieldRef: {fieldPath: "metadata.annotations['berth.yaml']"}
         {{- if .Values.extender.tlsSecret }}
         - name: extender-tls
           secret:
             secretName: {{ .Values.extender.tlsSecret }}
-        {{- end }}
-        {{- with $history }}
-        - name: history
-          persistentVolumeClaim:
-            claimName: {{ quote . }}
         {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}
@@ -153,6 +143,8 @@ spec:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
+          # Counting the old pods of a rollout could put both new ones on one node.
+          matchLabelKeys: [pod-template-hash]
           labelSelector:
             matchLabels:
               app.kubernetes.io/name: berth

@@ -1,14 +1,12 @@
-{{- /* With a history volume, the controller has one replica. */}}
-{{- $name := ternary "berth" (include "berth.webhookService" .) (empty (include "berth.historyClaim" .)) }}
-{{- if and (gt (int .Values.replicas) 1) $name }}
+{{- if gt (int .Values.replicas) 1 }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ $name }}
+  name: berth
   namespace: {{ .Release.Namespace }}
 spec:
   minAvailable: 1
   selector:
     matchLabels:
-      app.kubernetes.io/name: {{ $name }}
+      app.kubernetes.io/name: berth
 {{- end }}

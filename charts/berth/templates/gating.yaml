@@ -28,7 +28,7 @@ webhooks:
     sideEffects: None
     admissionReviewVersions: [v1]
     clientConfig:
-      service: {namespace: {{ $.Release.Namespace | quote }}, name: {{ include "berth.webhookService" $ }}, port: 9443}
+      service: {namespace: {{ $.Release.Namespace | quote }}, name: berth, port: 9443}
     rules:
       - apiGroups: [""]
         apiVersions: [v1]

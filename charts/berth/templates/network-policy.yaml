@@ -1,23 +1,16 @@
 {{- if .Values.networkPolicy }}
-{{- range $pods := list "berth" (include "berth.webhookService" .) | compact | uniq }}
-{{- with $ }}
----
 # In: the extender's port from where kube-scheduler runs, the pages from inside the cluster. Out: the API server and DNS.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ eq $pods "berth" | ternary "berth" "berth-webhook-pods" }}
+  name: berth
   namespace: {{ .Release.Namespace }}
 spec:
   podSelector:
     matchLabels:
-      app.kubernetes.io/name: {{ $pods }}
+      app.kubernetes.io/name: berth
   policyTypes: [Ingress, Egress]
   ingress:
-    {{- if eq $pods "berth-webhook" }}
-    - ports:
-        - port: 10250
-    {{- else }}
     - from:
         - namespaceSelector:
             matchLabels:
@@ -29,7 +22,6 @@ spec:
         - namespaceSelector: {}
       ports:
         - port: 8080
-    {{- end }}
   egress:
     - ports:
         {{- /* `helm upgrade --reuse-values` from a release without this value brings none. */}}
@@ -79,6 +71,4 @@ spec:
       ports:
         - port: 80
     {{- end }}
-{{- end }}
-{{- end }}
 {{- end }}

@@ -71,7 +71,7 @@ package struct CheckRun {
             }
         }
         let results: [CheckResult] = [
-            CheckResult(name: "controller", outcome: await installation.outcome(client)),
+            CheckResult(name: "controller", outcome: installation.outcome),
             await result("rights") { () throws(KubernetesError) in try await rights.outcome(client) },
             await result("leader") { () throws(KubernetesError) in
                 try await installation.leaderOutcome(client, waitForRenewal: self.waitForRenewal)

@@ -10,8 +10,7 @@ struct GateCheck {
     private struct Rule {
         let name: String
         let namespaceSelector: JSONTree?
-        /// The Deployment that serves the webhook, which is named like its Service. Nil for a policy.
-        let deployment: String?
+        let isWebhook: Bool
 
         /// The first namespace that the rule names and does not exclude.
         var firstNamespace: String? {
@@ -66,9 +65,9 @@ struct GateCheck {
                 remedy: "turn off --dry-run (chart: dryRun), or delete Berth's webhook or admission policy")
         case (false, false):
             let cause =
-                rule.deployment.map {
-                    "let the API server reach port 10250 of the pods of Deployment \($0), and search their logs for \"webhook\""
-                } ?? "make the policy berth-\(rule.name) add the configuration's placementGate"
+                rule.isWebhook
+                ? "let the API server reach port 10250 of the pods of Deployment berth, and search their logs for \"webhook\""
+                : "make the policy berth-\(rule.name) add the configuration's placementGate"
             return .init(
                 "GateNotAdded", "\(subject) does not get \(gate), so Berth does not place it",
                 remedy: "\(cause); if that namespace is excluded, name another with --trial-namespace")
@@ -91,20 +90,19 @@ struct GateCheck {
         for name in [Self.allPods, Self.gangs] {
             if let webhook = webhooks?["webhooks"]?.elements.first(where: { $0["name"]?.string == "\(name).berth.dev" })
             {
-                let service: String? = webhook[path: ["clientConfig", "service", "name"]]?.string
-                return Rule(name: name, namespaceSelector: webhook["namespaceSelector"], deployment: service ?? "berth")
+                return Rule(name: name, namespaceSelector: webhook["namespaceSelector"], isWebhook: true)
             }
             for version in versions {
                 let path = ResourcePath(
                     apiVersion: version, plural: "mutatingadmissionpolicybindings", name: "berth-\(name)")
                 guard let binding = try await client.existing(path) else { continue }
                 let selector = binding[path: ["spec", "matchResources", "namespaceSelector"]]
-                return Rule(name: name, namespaceSelector: selector, deployment: nil)
+                return Rule(name: name, namespaceSelector: selector, isWebhook: false)
             }
         }
         // A webhook that is served but not registered was meant to gate pods.
         guard self.installation.servesWebhook, webhooks == nil else { return nil }
-        return Rule(name: Self.allPods, namespaceSelector: nil, deployment: "berth")
+        return Rule(name: Self.allPods, namespaceSelector: nil, isWebhook: true)
     }
 
     /// A pod that the restricted Pod Security Standard and quotas on cpu and memory admit.

@@ -72,8 +72,8 @@ struct RightsCheck {
             let group = path.apiVersion.split(separator: "/").dropLast().joined()
             return Rule(verbs: ["list", "watch"], group: group, resource: path.plural)
         }
-        guard !self.installation.isDryRun else { return [(reading, base)] }
-        var roles: [Role] = [(reading + self.placing, base)] + self.buying
+        guard !self.installation.isDryRun else { return [(reading, base)] + self.storingHistory }
+        var roles: [Role] = [(reading + self.placing, base)] + self.storingHistory + self.buying
         if self.installation.configuration.capacity.leavesPodsToAutoscaler {
             roles[0].rules.append(
                 Rule(verbs: ["create", "delete"], resource: "pods", namespace: self.installation.namespace))
@@ -100,6 +100,14 @@ struct RightsCheck {
 
     private static func remedy(_ value: String, _ component: String) -> String {
         "set the chart's \(value) to true, or apply manifests/components/\(component)"
+    }
+
+    private var storingHistory: [Role] {
+        guard self.installation.storesHistory else { return [] }
+        let rule: Rule = Rule(
+            verbs: ["get", "create", "patch"], resource: "configmaps", namespace: self.installation.namespace,
+            name: "\(Installation.leaseName)-history")
+        return [([rule], "upgrade the chart, or apply manifests/base/history.yaml of this release")]
     }
 
     private var placing: [Rule] {
