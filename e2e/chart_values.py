@@ -108,7 +108,7 @@ def intended_changes(commit: str, values: Json) -> Iterator[str]:
         # say so, and `history` and `history_upgrade` check it.
         yield "^/PersistentVolumeClaim/berth-history$|/securityContext/fsGroup$"
         yield "^/Deployment/berth/spec/(replicas|strategy/rollingUpdate/max[A-Za-z]+)$"
-        yield "^/Deployment/berth/.*/(volumes/./(name|persistentVolumeClaim)|volumeMounts/./(name|mountPath)|args/.)$"
+        yield "^/Deployment/berth/.*/(volume(Mount)?s/[12](/name|/mountPath|/persistentVolumeClaim)?|args/.)$"
         yield "^/[A-Za-z]+/berth-webhook(-pods)?$|^/MutatingWebhookConfiguration/berth/.*/clientConfig/service/name$"
     if commit == "43bcad1" and "priorityClassName" not in values:
         yield "/priorityClassName$"
