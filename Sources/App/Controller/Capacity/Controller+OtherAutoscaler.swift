@@ -37,7 +37,7 @@ extension ClusterEvent {
         self.init(
             apiVersion: "v1", kind: "Pod", namespace: pod.key.namespace, name: pod.key.name, uid: pod.uid,
             reason: UnservedPod.Reason.leftToAutoscaler.rawValue,
-            note: "the pod fits no node and no pool of Berth's, so Berth has removed its gate; "
+            note: "the pod fits no node and Berth buys none for it, so Berth has removed its gate; "
                 + "\(autoscaler) may now buy a node, and kube-scheduler places the pod",
             isWarning: false, action: "Scheduling")
     }
