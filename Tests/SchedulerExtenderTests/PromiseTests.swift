@@ -80,6 +80,15 @@ struct PromiseTests {
         #expect(world.nodes(of: isProtected ? "low" : "high") == ["n0"])
     }
 
+    @Test("in a pause, kube-scheduler preempts for the pods of the extender")
+    func pause() {
+        var world = PromiseWorld(.extenderOfLeader, nodes: Self.nodes(1))
+        world.add([.gpu("low", count: 8)])
+        world.pause()
+        world.add([.gpu("high", count: 8, priority: 10)])
+        #expect(world.nodes(of: "high") == ["n0"])
+    }
+
     @Test("a booking holds against a gated pod of higher priority, until kube-scheduler stops asking")
     func lapse() {
         var world = PromiseWorld(.extenderOfLeader, nodes: Self.nodes(1))

@@ -112,6 +112,10 @@ struct PromiseWorld: LoopWorld {
     }
 
     /// Asks about these pods without a new plan in between.
+    mutating func pause() {
+        for index in self.loops.indices { self.loops[index].use(isPaused: true, atMillis: self.now) }
+    }
+
     private mutating func schedule(_ keys: [PodKey]) {
         guard let answering, let plan = self.loops[answering].placements else { return }
         var view = ExtenderView(plan, uids: self.loops[answering].podUIDs, keeping: self.bookings)

@@ -158,7 +158,7 @@ extension ControlLoop {
         plan?.bookings = self.kept.decided.bookings
         plan?.evictionLedger = self.ledger()
         plan?.isBlind = self.isBlind
-        plan?.preempts = self.configuration.planner.preempts && !self.configuration.isDryRun
+        plan?.preempts = self.configuration.planner.preempts && !self.configuration.isDryRun && !self.isPaused
         return plan
     }
 }

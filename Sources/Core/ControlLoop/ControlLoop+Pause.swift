@@ -19,7 +19,7 @@ extension ControlLoop {
         self.outbox.requestCycle()
         self.purchasing.stepDown()
         if isPaused {
-            self.placeholders.withdraw()
+            self.placeholders.withdrawJobs()
             for (number, pods) in self.evictions.revocable where !self.grounds.stillWants(pods) {
                 self.take(self.evictions.advance(number, isWanted: false, self.view))
             }

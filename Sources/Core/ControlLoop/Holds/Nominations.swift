@@ -113,8 +113,10 @@ struct Nominations: Sendable {
                 } ?? false
             return isStuck && !view.holdsPinnedNode(pod, view.now) || pod.state.nominatedNode != pod.pinnedNode
         }
-        // If Berth does not preempt, the nominations that kube-scheduler wrote stay.
-        if view.configuration.planner.preempts, pod.isPreemptedForByBerth { return true }
+        // If Berth does not preempt, the nominations that kube-scheduler wrote stay. In a pause it preempts for single pods.
+        if view.configuration.planner.preempts, pod.isPreemptedForByBerth, pod.state.group != nil || !view.isPaused {
+            return true
+        }
         return view.configuration.nominatesPlannedPods && pod.state.group == nil
             && (self[pod.state.key] != nil
                 || before != nil && before == pod.state.nominatedNode)

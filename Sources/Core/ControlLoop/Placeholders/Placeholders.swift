@@ -70,8 +70,11 @@ struct Placeholders: Sendable {
 
     mutating func stepDown() { self.adopt(Placeholders()) }
 
-    /// Ends all requests. A replica that does not lead has none.
-    mutating func withdraw() { (self.records, self.statuses) = (self.records.map { _ in [:] }, [:]) }
+    /// Ends all requests but those of services. A replica that does not lead has none.
+    mutating func withdrawJobs() {
+        self.records = self.records?.filter { $0.value.request?.placeholders.first?.pod.replica != nil }
+        self.statuses = [:]
+    }
 
     /// - Parameter hidden: Nil if the cluster has no other autoscaler.
     mutating func survey(_ hidden: HiddenWork?, _ view: ClusterView) {
