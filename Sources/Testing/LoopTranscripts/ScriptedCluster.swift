@@ -124,6 +124,7 @@ struct ScriptedCluster: LoopWorld {
         case "retire":
             guard var node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
             node.taints += [.beingDeleted, Taint(key: "karpenter.sh/disrupted", effect: .noSchedule)]
+            self.machines.removeAll { $0.id == node.machine }
             self.put(node)
         case "autoscaler":
             self.loop.use(OtherAutoscaler(name: "Karpenter", pools: [OtherAutoscaler.Pool()]))

@@ -17,7 +17,7 @@ package struct Cleanup: Hashable, Sendable {
         case handOver(to: String)
         /// See `DeletionCosts`.
         case setDeletionCost(Int32)
-        /// Adds or removes Berth's `karpenter.sh/do-not-disrupt`. See `ClusterView.protectionChanges`.
+        /// Adds or removes Berth's `karpenter.sh/do-not-disrupt`. See `ClusterView.podsToProtect`.
         case setProtection(Bool)
     }
 

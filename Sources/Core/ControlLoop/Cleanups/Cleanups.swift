@@ -63,7 +63,8 @@ struct Cleanups: Sendable {
             needs += view.pods.values.filter(\.hasStrayGate).map { Need(kind: .ungate, pod: $0) }
         }
         needs += self.deletionCosts(view)
-        needs += view.protectionChanges.map { Need(kind: .setProtection($1), pod: $0) }
+        needs += view.podsToProtect.map { Need(kind: .setProtection(true), pod: $0) }
+        needs += view.podsToUnprotect.map { Need(kind: .setProtection(false), pod: $0) }
         return needs.isEmpty && self.isEmpty ? [] : [.cleanUp(needs)]
     }
 

@@ -16,21 +16,28 @@ extension ClusterView {
         return pod.state.group != nil && pod.replica == nil && pod.state.stopCost.peerLoss != .goesOn
     }
 
-    /// The marks to add to running pods on bought nodes, such as those that kube-scheduler has placed, and those to remove.
+    /// The running pods on bought nodes that still need the mark, such as those that kube-scheduler has placed.
     ///
     /// - Complexity: Linear in the pods on bought nodes.
-    var protectionChanges: [(pod: ObservedPod, isProtected: Bool)] {
+    var podsToProtect: [ObservedPod] {
         guard self.templates.pools.contains(where: \.usesNodeClaims) else { return [] }
-        return self.boughtNodes.sorted().compactMap { self.nodes[$0] }.flatMap { node in
-            self.workPods(on: node.name).filter { $0.state.node != nil && !self.isLeaving($0) }.compactMap { pod in
-                guard let notice = self.interrupted.notices[node.name] else {
-                    return pod.karpenterMark == .none && self.protectsNotice(of: pod, on: node) ? (pod, true) : nil
-                }
-                // Berth has not evicted the pod, for example in a pause. Karpenter would wait for it for ever.
-                let isOver: Bool =
-                    pod.karpenterMark == .ours && self.evictionTime(of: pod, by: notice) <= self.now
-                    && (pod.state.stopCost.isRelaunched || self.survivesRestart([pod.state]))
-                return isOver ? (pod, false) : nil
+        return self.boughtNodes.subtracting(self.interrupted.notices.keys).compactMap { self.nodes[$0] }.flatMap {
+            node in
+            self.workPods(on: node.name).filter {
+                $0.state.node != nil && !self.isLeaving($0) && $0.karpenterMark == .none
+                    && self.protectsNotice(of: $0, on: node)
+            }
+        }
+    }
+
+    /// The marked pods that Berth has not evicted after their notice, for example in a pause. Karpenter would wait for them for
+    /// ever. Their launch is no longer known by then. A pod keeps its mark if the eviction would fail its job.
+    var podsToUnprotect: [ObservedPod] {
+        self.interrupted.notices.filter { self.nodes[$0.key]?.isConsolidatedByKarpenter == false }.flatMap {
+            name, notice in
+            self.workPods(on: name).filter {
+                $0.karpenterMark == .ours && !self.isLeaving($0) && self.evictionTime(of: $0, by: notice) <= self.now
+                    && ($0.state.stopCost.isRelaunched || self.survivesRestart([$0.state]))
             }
         }
     }
