@@ -12,8 +12,8 @@ package struct JobReplay: LoopReplay {
     /// The controller analyses the cluster within seconds of each change, which would take a replay hours. The loop
     /// allows analyses to be late, and places pods without them.
     package static let secondsBetweenAnalyses: Int64 = 900
-    /// If nothing runs or arrives for this long, the jobs that wait will never start.
-    private static let patienceSeconds: Int64 = 30 * 86_400
+    /// If nothing runs or arrives for this long, the jobs that wait will never start. They may have to wait for a new month.
+    private static let patienceSeconds: Int64 = 32 * 86_400
     /// How long after the last job machines may go by themselves. The pools keep the others for good.
     private static let closingSeconds: Int64 = 3600
 

@@ -76,7 +76,10 @@ package struct WorkHistory: Hashable, Sendable {
     /// Call it once, when the pod begins to terminate or is gone. Every eviction counts as a loss, because a standby
     /// replica cannot tell their causes apart.
     mutating func noteStop(of pod: ObservedPod, hasSucceeded: Bool, _ view: ClusterView) {
-        guard let node = pod.state.node else { return }
+        guard let node = pod.state.node else {
+            if self.inherited[pod.state.key] != nil { self.expectSuccessor(of: pod, view) }
+            return
+        }
         let reason: EvictionReason? = view.decisions.evictions[pod.state.key]
         let isEvicted: Bool = reason != nil || pod.wasEvicted
         let isMoved: Bool = reason.map(view.cause) == .move
@@ -89,10 +92,7 @@ package struct WorkHistory: Hashable, Sendable {
         if losesNode { self.lastMoves[StandIn.Workload(of: pod.state, view.gangs)] = nil }
         let losesRun: Bool = pod.state.stopCost.kind == .repeats && (losesNode || isMoved)
         guard isEvicted || losesRun else {
-            // The successor inherits no loss, but `SpentMonth` must tell it from a new job.
-            if !hasSucceeded, pod.isRecreated, pod.replica == nil, view.hasMonthlyLimit {
-                self.expected[pod.state.controller, default: []].append(Losses(atSeconds: view.wallSeconds))
-            }
+            if !hasSucceeded { self.expectSuccessor(of: pod, view) }
             return
         }
         var state: PodState = pod.state
@@ -113,6 +113,14 @@ package struct WorkHistory: Hashable, Sendable {
             losses.lostRuns.add(seconds: state.secondsRun(atSeconds: view.wallSeconds) ?? 0)
         }
         self.expected[state.controller, default: []].append(losses)
+    }
+
+    /// Passes on no loss. `SpentMonth` must still tell the next pod from a new job, also from one with the same name.
+    private mutating func expectSuccessor(of pod: ObservedPod, _ view: ClusterView) {
+        guard view.hasMonthlyLimit, pod.isRecreated, pod.replica == nil else { return }
+        let owner: String? = view.cluster.owners.uid(ofOwnerOf: pod)
+        guard pod.owner == nil || owner != nil && !view.cluster.owners.hasEnded(owner) else { return }
+        self.expected[pod.state.controller, default: []].append(Losses(atSeconds: view.wallSeconds))
     }
 
     mutating func noteNew(_ pod: PodState, _ now: WallTime) {

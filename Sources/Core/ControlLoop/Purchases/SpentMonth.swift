@@ -30,7 +30,7 @@ struct SpentMonth: Sendable {
     private static func isNewJob(_ pod: ObservedPod, resuming: Set<PodGroupKey>, _ view: ClusterView) -> Bool {
         let state: PodState = pod.state
         guard state.node == nil, pod.pinnedNode == nil, state.replica == nil, !state.isDaemonOrStaticPod,
-            !view.configuration.isForeign(pod), view.history.inherited[state.key] == nil
+            !view.configuration.isForeign(pod), !Self.isSuccessor(state, view)
         else { return false }
         guard let gang = view.gangs.gang(of: state) ?? pod.launcher.map({ view.gangs.gang(of: $0.group) }) else {
             return true
@@ -42,7 +42,12 @@ struct SpentMonth: Sendable {
     /// Whether the gang has run, and cannot go on without its waiting members.
     private static func lacksMembers(_ gang: PodGroupKey, _ view: ClusterView) -> Bool {
         guard !view.usesDevices(gang) else { return view.isBelowMinimum(gang) }
-        return view.stayingMembers(of: gang).contains { view.history.inherited[$0.state.key] != nil }
+        return view.stayingMembers(of: gang).contains { Self.isSuccessor($0.state, view) }
+    }
+
+    /// A Job's own count also covers the stops that Berth has not seen.
+    private static func isSuccessor(_ pod: PodState, _ view: ClusterView) -> Bool {
+        view.history.inherited[pod.key] != nil || pod.jobRetries?.lossCount ?? 0 > 0
     }
 }
 
@@ -51,14 +56,16 @@ extension ClusterView {
 
     var isMonthSpent: Bool { self.templates.pools.contains { $0.spendLimits.contains(where: \.isSpent) } }
 
+    func costsMoney(_ claim: LaunchClaim) -> Bool {
+        claim.offering.capacityType != .reserved && self.price(of: claim) > 0
+    }
+
     /// The bought nodes that cost money although the month's limit is reached.
     ///
     /// - Complexity: Linear in the bought machines, once it is reached.
     var nodesBeyondMonthlyLimit: Set<NodeName> {
         guard self.isMonthSpent else { return [] }
-        let paid: [LaunchClaim] = self.launches.all.map(\.claim).filter {
-            $0.offering.capacityType != .reserved
-        }
+        let paid: [LaunchClaim] = self.launches.all.map(\.claim).filter(self.costsMoney)
         return Set(paid.flatMap(\.machines).compactMap { self.cluster.nodeByMachine[$0.id] })
     }
 }

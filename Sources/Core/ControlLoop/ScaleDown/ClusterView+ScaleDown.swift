@@ -49,7 +49,7 @@ extension ClusterView {
     /// than that default.
     func idleMillis(of name: NodeName) -> Int64 {
         let usual: Int64 = self.configuredIdleMillis(of: name)
-        let isPaid: Bool = self.isMonthSpent && self.nodes[name].flatMap(self.claim)?.offering.capacityType != .reserved
+        let isPaid: Bool = self.isMonthSpent && self.nodes[name].flatMap(self.claim).map(self.costsMoney) == true
         return isPaid ? min(usual, ControlLoopConfiguration().idleMillis) : usual
     }
 
