@@ -12,7 +12,7 @@ struct AudienceTests {
 
     private static func report(
         _ reason: ReasonCode = .insufficientGPUs, fix: Fix? = nil, change: (inout PodState) -> Void = { _ in },
-        plan edit: (inout Plan) -> Void = { _ in }
+        plan edit: (inout Plan) -> Void = { _ in }, pauses: [RefusalPause] = []
     ) -> PlanReport {
         var waiting: PodState = PodState(key: Self.mine)
         (waiting.priority, waiting.requests) = (10, ResourceAmounts([.nvidiaGPU: 8]))
@@ -25,6 +25,7 @@ struct AudienceTests {
         edit(&plan)
         var node: NodeState = NodeState(name: Self.node, allocatable: waiting.requests)
         node.devicePools = [DevicePool(resource: .nvidiaGPU, kind: .exclusive, deviceCount: 8)]
+        node.healthFacts.pauses = pauses
         let budget: DisruptionBudget = DisruptionBudget(
             namespace: "secret-team", name: "secret", selector: LabelSelector([]), disruptionsAllowed: 0)
         return PlanReport(
@@ -103,6 +104,18 @@ struct AudienceTests {
             scope: .controller, last: refusal, count: 1, endSeconds: 60, isActive: true)
         let text: String = PlanReport.message(for: pause, to: .tenant(of: "default"))
         #expect(text.contains("SysctlForbidden") && !text.contains("secret"), "\(text)")
+    }
+
+    @Test("a reason does not quote what a kubelet has said about a foreign pod")
+    func quote() {
+        let refusal: KubeletRefusal = KubeletRefusal(
+            uid: "u", controller: ControllerKey(namespace: "secret-team", name: "secret"),
+            requests: ResourceAmounts([.nvidiaGPU: 1]), node: Self.node, reason: "UnexpectedAdmissionError",
+            message: "pod secret-0", atSeconds: 0)
+        Self.expectHidden(
+            in: Self.report(pauses: [
+                RefusalPause(scope: .devices, last: refusal, count: 1, endSeconds: 60, isActive: true)
+            ]))
     }
 
     @Test("the queue names neither the workloads ahead nor their owners")

@@ -46,9 +46,17 @@ extension ReasonText {
             guard let pause = pod.excludingPause(of: node), constraints.untoleratedTaint(of: node) == nil else {
                 continue
             }
-            return "; " + Self.refusal(by: node.name, quote: pause.last.quote, untilSeconds: pause.endSeconds)
+            return "; "
+                + Self.refusal(by: node.name, quote: self.visible(pause.last.quote), untilSeconds: pause.endSeconds)
         }
         return ""
+    }
+
+    /// The quote of a refusal, or only its reason if it is about a pod that the reader may not see.
+    func visible(_ quote: String) -> String {
+        self.refusingNodes.lazy.flatMap(\.healthFacts.pauses).map(\.last).first {
+            $0.quote == quote && !self.audience.sees($0.controller.namespace)
+        }?.reason ?? quote
     }
 
     /// The quote comes last, because a long reason loses its end.

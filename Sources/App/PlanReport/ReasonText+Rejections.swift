@@ -13,7 +13,7 @@ extension ReasonText {
             }
         case .nodeUnhealthy(let report): return "the node reports \(report)"
         case .kubeletRefused(let quote, let until):
-            return Self.refusal(by: nil, quote: quote, untilSeconds: until)
+            return Self.refusal(by: nil, quote: self.visible(quote), untilSeconds: until)
         case .nodeAffinityMismatch: return "the node does not match the pod's nodeSelector or node affinity"
         case .hostPortConflict(let port):
             return "host port \(port.port)/\(port.transport) is taken"
