@@ -55,7 +55,7 @@ struct ControllerCommand: AsyncParsableCommand {
     @Option(help: "The lease's namespace. Default: the pod's own, or berth-system outside a cluster.")
     var leaseNamespace: String?
 
-    @Flag(help: "Plan and explain, but write nothing to the cluster.")
+    @Flag(help: "Plan and explain, but write nothing to the cluster except a stored history.")
     var dryRun = false
 
     @Option(

@@ -17,9 +17,10 @@ metadata:
   {{- /* The template of a Job cannot be changed. */}}
   name: berth-import-history-{{ sha256sum $pod | trunc 8 }}
   namespace: {{ .Release.Namespace }}
+  labels:
+    app.kubernetes.io/name: berth-import-history
 spec:
-  # Even a finished pod keeps its claim from being deleted.
-  ttlSecondsAfterFinished: 3600
+  {{- /* It has no time to live, because a failed Job that is gone would look like a complete one. */}}
   template:
     {{- $pod | nindent 4 }}
 {{- end }}
