@@ -25,7 +25,7 @@ from simulated_kubelets import NODES, PODS, is_standing
 MARK = "karpenter.sh/do-not-disrupt"
 NODE_CLASS = {"group": "karpenter.kwok.sh", "kind": "KWOKNodeClass", "name": "default"}
 POOL = {"name": "gpus", "instanceTypes": ["p4d.24xlarge"], "zones": ["us-east-1a"],
-        "provider": {"nodeClaims": {"nodeClass": NODE_CLASS, "nodePool": "gpus"}}}
+        "provider": {"nodeClaims": {"nodeClass": NODE_CLASS, "nodePool": "gpus", "terminationGracePeriod": "Never"}}}
 PLAYS = ("reclaim", "pause", "uninstall")
 
 
