@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Checks on a real control plane what becomes of jobs and services when Karpenter drains their nodes: at a reclaim, in a
-pause, and after an uninstall.
+"""Checks on a real control plane what becomes of jobs and services when Karpenter drains their nodes: at a reclaim,
+in a pause, and after an uninstall.
 
-A stand-in plays Karpenter. The plays take about six minutes, half of them for checkpoint notices. The control plane's programs
-and kubectl come from KUBERNETES_BIN, or else from PATH.
+A stand-in plays Karpenter. The plays take about six minutes, half of them for checkpoint notices. The control plane's
+programs and kubectl come from KUBERNETES_BIN, or else from PATH.
 """
 
 import argparse
