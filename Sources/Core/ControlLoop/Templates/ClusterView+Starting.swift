@@ -66,8 +66,10 @@ extension ClusterView {
         }
         guard !found.isEmpty else { return [:] }
         let owned = Self.owned(on: Set(found.keys), snapshot)
+        let beyondLimit: Set<NodeName> = self.nodesBeyondMonthlyLimit
         return found.mapValues { offering, starting in
             var starting = starting
+            starting.state.isBeyondMonthlyLimit = beyondLimit.contains(starting.state.name)
             starting.state.complete(
                 by: offering.template, overhead: self.templates.overhead(of: offering.key, in: offering.pool),
                 owned: owned[starting.state.name]?.requests ?? ResourceAmounts())
