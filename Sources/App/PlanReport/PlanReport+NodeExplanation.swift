@@ -63,6 +63,7 @@ extension PlanReport {
                 ? "no new ones: the node is drained" : "those that end by \(WaitText.time(seconds)), resume or serve"
         }
         if let transition, transition.kind != .starting { return "no new ones" }
+        if node.isBeyondMonthlyLimit { return "no new jobs: the month's limit is reached (capacity.maxUSDPerMonth)" }
         if node.healthFacts.pauses.contains(where: { $0.isActive && $0.scope == .devices }) {
             return "paused for pods like those that the kubelet refused"
         }

@@ -39,16 +39,19 @@ extension ReasonText {
 
     /// Replaces the advice to relax a node affinity that the pod does not have.
     func avoidanceAdvice(_ fix: Fix, _ pending: PendingPod) -> String? {
-        guard case .relaxConstraint(.nodeAffinityMismatch, _) = fix, let pod = self.pods([pending.pod]).first,
-            pod.constraints.nodeSelector.isEmpty, pod.constraints.requiredNodeAffinity == nil
+        guard case .relaxConstraint(.nodeAffinityMismatch, _) = fix, let pod = self.pods([pending.pod]).first
         else { return nil }
         if self.waitsForNextMonth(pod) { return "raise capacity.maxUSDPerMonth, or wait for the next month" }
-        guard pod.constraints.avoidsSpot else { return nil }
+        guard pod.constraints.avoidsSpot, pod.constraints.nodeSelector.isEmpty,
+            pod.constraints.requiredNodeAffinity == nil
+        else { return nil }
         return "select spot nodes with a nodeSelector" + (pod.stopCost.advice.map { ", or \($0)" } ?? "")
     }
 
-    private func waitsForNextMonth(_ pod: PodState) -> Bool {
-        pod.constraints.avoidsPaidNodes && self.snapshot.nodes.contains(where: \.isBeyondMonthlyLimit)
+    /// Whether the month's limit keeps the pod off a node that its spec selects.
+    func waitsForNextMonth(_ pod: PodState) -> Bool {
+        pod.constraints.avoidsPaidNodes
+            && self.snapshot.nodes.contains { $0.isBeyondMonthlyLimit && pod.constraints.selectsBySpec($0) }
     }
 
     /// Why Berth keeps the pod off paid or spot nodes; nil if it does not, or if no node is refused for that.

@@ -148,8 +148,9 @@ struct ReasonText: Sendable {
         if let avoided = self.avoidance(pending) {
             let isOnlyCause =
                 pending.reason == .nodeAffinityMismatch
-                && self.pods([pending.pod]).allSatisfy {
-                    $0.constraints.nodeSelector.isEmpty && $0.constraints.requiredNodeAffinity == nil
+                && self.pods([pending.pod]).allSatisfy { pod in
+                    self.waitsForNextMonth(pod)
+                        || pod.constraints.nodeSelector.isEmpty && pod.constraints.requiredNodeAffinity == nil
                 }
             cause = isOnlyCause ? avoided : "\(cause); \(avoided)"
         }
