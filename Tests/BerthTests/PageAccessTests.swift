@@ -233,7 +233,7 @@ struct PageAccessTests {
         }
     }
 
-    @Test("berth explain tells an administrator for whom a job was stopped, from Berth's own record")
+    @Test("berth explain tells an administrator who got a stopped job's GPUs, from Berth's own record")
     func stopsForAdministrator() async throws {
         let world = try await World()
         try await world.client.create(

@@ -45,7 +45,7 @@ struct TenantTests {
     }
 
     @Test(
-        "the events of a stop do not say for whom it is",
+        "a stop's events do not name the team that gets the GPUs",
         arguments: [
             EvictionReason.preempted(for: Self.other), .overran(for: Self.other), .aboveGuarantee(for: Self.other),
             .moved(for: PodGroupKey(namespace: "secret-team", name: "secret")),

@@ -113,7 +113,7 @@ struct Nominations: Sendable {
                 } ?? false
             return isStuck && !view.holdsPinnedNode(pod, view.now) || pod.state.nominatedNode != pod.pinnedNode
         }
-        // If Berth does not preempt, the nominations that kube-scheduler wrote stay. In a pause it preempts for single pods.
+        // If Berth does not preempt, the nominations that kube-scheduler wrote stay. In a pause, kube-scheduler preempts for single pods.
         if view.configuration.planner.preempts, pod.isPreemptedForByBerth, pod.state.group != nil || !view.isPaused {
             return true
         }
