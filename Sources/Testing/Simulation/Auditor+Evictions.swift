@@ -83,10 +83,8 @@ extension Auditor {
         let needsDevices: Bool = world.store.podsByKey.contains {
             $0.state.node == pod.state.node && $0.state.usesDevices && !$0.state.isTerminating
         }
-        switch reason {
-        case .consolidated, .replaced:
-            if isAlone, workload.podCount == 1, !pod.state.usesDevices, !needsDevices { return }
-        default: break
+        if case .consolidated = reason, isAlone, workload.podCount == 1, !pod.state.usesDevices, !needsDevices {
+            return
         }
         let isServed = world.store.podsByKey.contains {
             $0.key != pod.state.key && $0.state.replica == replica && !$0.state.isTerminating

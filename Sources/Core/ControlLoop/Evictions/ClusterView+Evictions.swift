@@ -52,13 +52,16 @@ extension ClusterView {
 
     /// Whether nothing protects the pods, and the API server has not refused to evict one of them lately.
     ///
-    /// - Parameter going: The pods that the caller has added to the ledger.
+    /// - Parameters:
+    ///   - going: The pods that the caller has added to the ledger.
+    ///   - purpose: That of a move. Nil once the move has begun.
     func mayEvict(
-        _ pods: [PodState], for cause: EvictionCause, _ ledger: EvictionLedger, going: Set<PodKey> = []
+        _ pods: [PodState], for cause: EvictionCause, _ ledger: EvictionLedger, going: Set<PodKey> = [],
+        purpose: MovePurpose? = nil
     ) -> Bool {
         guard !cause.respects.contains(.impliedBudget) else {
             return ledger.allowsLater(pods, for: cause) && pods.allSatisfy { self.canMove($0.key) }
-                && self.budgetsAllowMove(of: pods, ledger, going: going)
+                && self.budgetsAllowMove(of: pods, ledger, going: going, for: purpose)
         }
         if cause == .retiredNode, self.awaitsExpiryTurn(pods) { return false }
         // A pod that a fault has made unready may go although its budget is used up. Only the API server can tell.

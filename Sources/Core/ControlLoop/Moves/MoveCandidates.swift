@@ -90,13 +90,13 @@ struct MoveCandidates {
     }
 
     private func protection(of pods: [PodState], for purpose: MovePurpose) -> MoveObstacle? {
-        if self.view.mayEvict(pods, for: .move, self.ledger, going: self.going) {
+        if self.view.mayEvict(pods, for: .move, self.ledger, going: self.going, purpose: purpose) {
             // Only a gang that waits is worth the repeated work, and only if `queue.moves` says so.
             return purpose != .gang && pods.contains(where: \.repeatsWork) ? .finishesFirst : nil
         }
         if let protection = self.ledger.obstacle(to: pods, for: .move) { return .protected(protection) }
         guard pods.allSatisfy({ self.view.canMove($0.key) }) else { return .cannotLeave }
-        return self.view.isOnlyReplicaThatStays(pods) ? .onlyReplica : .protected(.impliedBudget)
+        return self.view.isOnlyReplicaThatStays(pods, for: purpose) ? .onlyReplica : .protected(.impliedBudget)
     }
 
     private func budgetsAllow(_ nodes: [NodeName], for purpose: MovePurpose) -> Bool {

@@ -88,7 +88,9 @@ extension ClusterView {
     }
 
     /// Whether the budgets allow a move to begin. The pods of jobs go together; each replica only needs a turn of its own.
-    func budgetsAllowMove(of pods: [PodState], _ ledger: EvictionLedger, going: Set<PodKey>) -> Bool {
+    func budgetsAllowMove(
+        of pods: [PodState], _ ledger: EvictionLedger, going: Set<PodKey>, for purpose: MovePurpose?
+    ) -> Bool {
         let (replicas, others) = self.replicas(among: pods)
         lazy var own = Set(pods.map(\.key))
         var budgets: [ServiceKey: ImpliedBudget] = [:]
@@ -99,7 +101,9 @@ extension ClusterView {
                 let budget =
                     budgets[replica.service] ?? self.impliedBudget(of: replica.service, staying: own, going: going)
                 budgets[replica.service] = budget
-                guard budget.replicaCount > 1 else { return self.mayRestart(onlyReplica: (replica, pods)) }
+                guard budget.replicaCount > 1 else {
+                    return self.mayRestart(onlyReplica: (replica, pods), for: purpose)
+                }
                 // A PodDisruptionBudget does not know that the cloud is about to reclaim the other replicas, or that one still loads.
                 return pods.contains(where: ledger.hasBudget)
                     ? !budget.isLastReady(replica) && budget.loadingCount == 0 : budget.allows(replica)
@@ -107,20 +111,24 @@ extension ClusterView {
     }
 
     /// Whether the pods are a service's only replica, and stay for that reason.
-    func isOnlyReplicaThatStays(_ pods: [PodState]) -> Bool {
+    func isOnlyReplicaThatStays(_ pods: [PodState], for purpose: MovePurpose) -> Bool {
         self.replicas(among: pods).replicas.contains {
-            self.impliedBudget(of: $0.replica.service).replicaCount <= 1 && !self.mayRestart(onlyReplica: $0)
+            self.impliedBudget(of: $0.replica.service).replicaCount <= 1
+                && !self.mayRestart(onlyReplica: $0, for: purpose)
         }
     }
 
-    /// It may say that it can go. It also leaves a bought node with accelerators that no pod needs.
-    private func mayRestart(onlyReplica only: ReplicaPods) -> Bool {
+    /// It may say that it can go. Otherwise it moves only to empty a bought node with accelerators that no pod needs.
+    private func mayRestart(onlyReplica only: ReplicaPods, for purpose: MovePurpose?) -> Bool {
         only.replica.isSafeToEvict
-            || only.pods.allSatisfy { pod in
-                guard let node = pod.node.flatMap({ self.nodes[$0] }), self.claim(of: node) != nil else { return false }
-                return (!node.devicePools.isEmpty || node.claimableDevices != nil)
-                    && !self.workPods(on: node.name).contains(where: \.state.justifiesAccelerators)
-            }
+            || purpose ?? .emptying == .emptying
+                && only.pods.allSatisfy { pod in
+                    guard let node = pod.node.flatMap({ self.nodes[$0] }), self.claim(of: node) != nil else {
+                        return false
+                    }
+                    return (!node.devicePools.isEmpty || node.claimableDevices != nil)
+                        && !self.workPods(on: node.name).contains(where: \.state.justifiesAccelerators)
+                }
     }
 
     /// The ready replicas without consent whose services have no ready replica left after this take-back.

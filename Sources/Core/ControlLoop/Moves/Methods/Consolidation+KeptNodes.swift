@@ -69,7 +69,7 @@ extension Consolidation {
         let blocking = sorted.compactMap { KeptNode.Reason(keeping: $0, ledger) }
         if !blocking.isEmpty { return blocking }
         if let needed = view.replicas(among: sorted.map(\.state)).replicas.first(where: {
-            !view.budgetsAllowMove(of: $0.pods, ledger, going: [])
+            !view.budgetsAllowMove(of: $0.pods, ledger, going: [], for: .emptying)
         }) {
             var reason = KeptNode.Reason(.podDisruptionBudget, pod: needed.pods[0].key)
             reason.protection = .impliedBudget
