@@ -118,7 +118,7 @@ struct EC2FleetProviderTests {
     @Test(
         "errors in a fleet's response are final: the same token is not used again",
         arguments: [
-            (["RequestLimitExceeded"], NodePoolError.Code.noCapacity), (["InternalError"], .noCapacity),
+            (["InternalError"], NodePoolError.Code.noCapacity),
             ([], .noCapacity),
             (["InsufficientInstanceCapacity", "VcpuLimitExceeded"], .quota),
             (["InvalidFleetConfiguration", "UnfulfillableCapacity"], .noCapacity),
@@ -127,6 +127,21 @@ struct EC2FleetProviderTests {
     func fleetErrors(codes: [String], expected: NodePoolError.Code) async {
         let world = ScriptedWorld([self.fleet([], errors: codes)])
         await #expect(throws: NodePoolError(expected)) { try await self.provider(world).grow(self.request) }
+    }
+
+    @Test("a throttled fleet is tried again with a new token, and its machines keep the launch's tag")
+    func throttledFleet() async throws {
+        let throttled = self.fleet([], errors: ["UnfulfillableCapacity", "RequestLimitExceeded"])
+        let world = ScriptedWorld([throttled, self.fleet(["i-1"], errors: [])])
+        let provider = try self.provider(world)
+        var request = self.request
+        request.minCount = 1
+        await #expect(throws: NodePoolError(.throttled)) { try await provider.grow(request) }
+        #expect(try await provider.grow(request).map(\.clientToken) == [request.clientToken])
+        let second = try #require(await world.transport.forms.last)
+        #expect(
+            second.contains("ClientToken=\(request.clientToken)-r1&")
+                && second.contains("Value=\(request.clientToken)&"))
     }
 
     @Test("a lost connection, a response that is not XML, and a zone without a subnet are errors")

@@ -2,7 +2,7 @@ package import ControlLoop
 package import KubernetesAPI
 import SchedulingModel
 
-/// Converts a `Placeholder` to its pod. Of the user's pod, only the requests and the choice of nodes are copied.
+/// Converts a `Placeholder` to its pod. Of the user's pod, only the requests, the priority and the choice of nodes are copied.
 package enum PlaceholderObject {
     /// Its value is the ID of the work.
     private static let label: String = "berth.dev/placeholder"
@@ -35,7 +35,8 @@ package enum PlaceholderObject {
         pod["status"]?["conditions"]?.elements.contains { $0["reason"]?.string == "Unschedulable" } ?? false
     }
 
-    package static func pod(of placeholder: Placeholder) -> JSONTree {
+    /// - Parameter priorityClass: cluster-autoscaler buys nothing for pods of a very low priority.
+    package static func pod(of placeholder: Placeholder, priorityClass: String? = nil) -> JSONTree {
         var labels: JSONTree = Self.object([Self.label: placeholder.work.id])
         var affinity: JSONTree = [:]
         let required: String = "requiredDuringSchedulingIgnoredDuringExecution"
@@ -60,12 +61,13 @@ package enum PlaceholderObject {
             "name": .string(placeholder.name), "labels": labels,
             "annotations": ["berth.dev/placeholder-for": .string("\(placeholder.pod.key)")],
         ]
-        let spec: JSONTree = [
+        var spec: JSONTree = [
             "schedulerName": .string(Self.schedulerName), "automountServiceAccountToken": .boolean(false),
             "containers": [Self.container(requesting: placeholder.pod.requests)],
             "nodeSelector": Self.object(selector), "affinity": affinity,
             "tolerations": .array(placeholder.pod.constraints.tolerations.map(Self.json)),
         ]
+        spec["priorityClassName"] = priorityClass.map(JSONTree.string)
         return ["apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec]
     }
 

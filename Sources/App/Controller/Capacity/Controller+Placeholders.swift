@@ -144,6 +144,16 @@ extension Controller {
         } ?? .success(())
     }
 
+    /// The pod's class, or one with the same value if the pod or its class does not exist. Quotas often keep the classes
+    /// of the system from other namespaces.
+    private func priorityClass(of pod: PodState) -> String? {
+        let classes: [ManifestObject] = self.paths.filter { $0.plural == "priorityclasses" }.flatMap(self.cache.objects)
+        let names: [String] = classes.filter { $0.value["value"]?.integer == Int64(pod.priority) }.map(\.key.name)
+            .filter { !$0.hasPrefix("system-") }
+        let own: String? = self.cache.pod(pod.key)?.value["spec"]?["priorityClassName"]?.string
+        return names.first { $0 == own } ?? names.min()
+    }
+
     private func deletePlaceholder(_ name: String, of work: Placeholder.Work) async throws(KubernetesError) {
         do throws(KubernetesError) {
             try await self.client.fenced(by: self.election.fence).delete(.pod(self.options.leaseNamespace, name))
@@ -162,7 +172,7 @@ extension Controller {
         let isNew: Bool = self.placeholders.existing[work, default: [:]].updateValue(false, forKey: name) == nil
         do throws(KubernetesError) {
             try await client.create(
-                PlaceholderObject.pod(of: placeholder),
+                PlaceholderObject.pod(of: placeholder, priorityClass: self.priorityClass(of: placeholder.pod)),
                 in: ResourcePath(apiVersion: "v1", plural: "pods", namespace: namespace))
         } catch {
             if isNew, let code = error.status?.code, code != 409, code < 500 {

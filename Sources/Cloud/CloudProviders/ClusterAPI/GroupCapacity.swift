@@ -11,7 +11,7 @@ struct GroupCapacity {
 
     private(set) var machine: PoolSettings.MachineSetting?
     private(set) var labels: [String: String]
-    private(set) var taints: [Taint] = []
+    private(set) var taints: [Taint]
     private(set) var minNodes: Int?
     private(set) var maxNodes: Int?
     /// For each unusable annotation: its key, what was found and what was expected.
@@ -21,7 +21,7 @@ struct GroupCapacity {
 
     init(_ group: ScalableGroup, instanceType: String) {
         self.group = group
-        self.labels = group.nodeLabels
+        (self.labels, self.taints) = (group.nodeLabels, group.nodeTaints)
         self.minNodes = self.size(Self.minSize)
         self.maxNodes = self.size(Self.maxSize)
         self.readLabels()

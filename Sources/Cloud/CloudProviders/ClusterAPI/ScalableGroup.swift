@@ -14,6 +14,8 @@ struct ScalableGroup {
     let infrastructureKind: String
     /// The labels of the machine template that Cluster API copies to nodes.
     let nodeLabels: [String: String]
+    /// The taints of the machine template.
+    let nodeTaints: [Taint]
 
     private static let nodeLabelDomains = [
         "node-role.kubernetes.io", "node-restriction.kubernetes.io", "node.cluster.x-k8s.io",
@@ -31,6 +33,12 @@ struct ScalableGroup {
         self.record = self.annotations[ScalingRecord.annotation].map(ScalingRecord.init(parsing:)) ?? ScalingRecord()
         let template = object["spec"]?["template"]?["spec"]
         self.infrastructureKind = template?["infrastructureRef"]?["kind"]?.string ?? ""
+        self.nodeTaints =
+            template?["taints"]?.elements.compactMap { taint in
+                guard let key = taint["key"]?.string, let effect = taint["effect"]?.string.flatMap(Taint.Effect.init)
+                else { return nil }
+                return Taint(key: key, value: taint["value"]?.string ?? "", effect: effect)
+            } ?? []
         let labels = Self.map(object["spec"]?["template"]?["metadata"]?["labels"])
         self.nodeLabels = labels.filter { key, _ in
             let domain = key.split(separator: "/").first.map(String.init) ?? ""

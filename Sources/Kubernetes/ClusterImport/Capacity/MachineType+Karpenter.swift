@@ -1,12 +1,16 @@
 import SchedulingModel
 
 extension MachineType {
+    /// Karpenter sets it to `true` on machines with NVIDIA's GPUs, and on no others.
+    static let gpuPresentLabel: String = "nvidia.com/gpu.present"
+
     /// Node labels by which NodePools and pods select machines, as Karpenter's providers write them.
     var karpenterLabels: [String: String] {
         var labels = [
             "node.kubernetes.io/instance-type": self.name, "kubernetes.io/arch": self.architecture,
             "kubernetes.io/os": "linux",
         ]
+        if self.deviceResource == .nvidiaGPU { labels[Self.gpuPresentLabel] = "true" }
         var facts = ["cpu": String(self.cpuCount), "memory": String(self.memoryMiB)]
         if let vendor = self.deviceResource.flatMap({ AcceleratorVendor.of($0)?.manufacturer }) {
             facts["gpu-count"] = String(self.deviceCount)
@@ -59,6 +63,7 @@ extension MachineType {
 
     /// Whether the machine certainly has no such label if `karpenterLabels` lacks it.
     func isKnownToLack(_ key: String) -> Bool {
+        if key == Self.gpuPresentLabel { return true }
         if self.cloud == .azure { return key == "karpenter.azure.com/sku-gpu-name" }
         guard self.cloud == .aws, let fact = key.firstRange(of: "/instance-").map({ key[$0.upperBound...] }) else {
             return false

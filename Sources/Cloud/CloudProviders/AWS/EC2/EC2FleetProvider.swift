@@ -30,6 +30,17 @@ public struct EC2FleetProvider: NodePoolProvider {
         func contains(anyOf machines: [MachineID]) -> Bool { !self.ids.isDisjoint(with: machines) }
     }
 
+    /// How often EC2 has throttled each launch. It repeats that answer for the same token, so each further attempt has a
+    /// token of its own. These follow from the first, so a new process goes through the same ones and buys nothing twice.
+    private actor Attempts {
+        private var counts: [String: Int] = [:]
+
+        func token(for launch: String) -> String { self.counts[launch].map { "\(launch.prefix(56))-r\($0)" } ?? launch }
+
+        func noteThrottled(_ launch: String) { self.counts[launch, default: 0] += 1 }
+    }
+
+    private let attempts: Attempts = Attempts()
     private let left: LeftMachines = LeftMachines()
     private let client: AWSServiceClient
     private let cluster: String
@@ -47,11 +58,14 @@ public struct EC2FleetProvider: NodePoolProvider {
     // MARK: NodePoolProvider
 
     public func grow(_ request: LaunchRequest) async throws(NodePoolError) -> [LaunchedMachine] {
-        let answer = try await self.call(try self.createFleet(request))
+        let answer = try await self.call(
+            try self.createFleet(request, token: await self.attempts.token(for: request.clientToken)))
         let machines = answer.list("fleetInstanceSet").flatMap { $0.list("instanceIds") }.map { MachineID($0.text) }
         guard (request.minCount...request.count).contains(machines.count) else {
             await self.left.add(machines)
-            throw Self.refusal(of: request, launched: machines.count, answer).leaving(machines)
+            let refusal: NodePoolError = Self.refusal(of: request, launched: machines.count, answer)
+            if refusal.code == .throttled { await self.attempts.noteThrottled(request.clientToken) }
+            throw refusal.leaving(machines)
         }
         return machines.sorted().map { EC2Instance.launched($0, request.offering, clientToken: request.clientToken) }
     }
@@ -92,7 +106,7 @@ public struct EC2FleetProvider: NodePoolProvider {
 
     // MARK: Launching
 
-    private func createFleet(_ request: LaunchRequest) throws(NodePoolError) -> AWSQuery {
+    private func createFleet(_ request: LaunchRequest, token: String) throws(NodePoolError) -> AWSQuery {
         guard let template = self.templates[request.pool], let subnet = template.subnets[request.offering.zone] else {
             throw NodePoolError(.invalid, "pool \(request.pool) has no subnet in \(request.offering.zone)")
         }
@@ -106,7 +120,7 @@ public struct EC2FleetProvider: NodePoolProvider {
         let isInterruptible = reservation?.isInterruptible == true
         let options = isSpot ? "SpotOptions" : "OnDemandOptions"
         var parameters: [(key: String, value: String)] = [
-            ("Type", "instant"), ("ClientToken", request.clientToken),
+            ("Type", "instant"), ("ClientToken", token),
             (
                 "LaunchTemplateConfigs.1.LaunchTemplateSpecification.LaunchTemplateId",
                 reservation?.launchTemplateID ?? template.launchTemplateID
@@ -142,14 +156,15 @@ public struct EC2FleetProvider: NodePoolProvider {
         return Self.query("CreateFleet", parameters)
     }
 
-    /// The error for a fleet with too few machines; `noCapacity` by default. The error is never retryable, because EC2
-    /// gives the same response for the same token.
+    /// The error for a fleet with too few machines; `noCapacity` by default. Only a throttled fleet without any
+    /// machine is tried again.
     private static func refusal(of request: LaunchRequest, launched: Int, _ answer: XMLElement) -> NodePoolError {
         let errors = answer.list("errorSet").map {
             (code: $0.text("errorCode") ?? "", message: $0.text("errorMessage") ?? "")
         }
         let meanings = errors.map { AWSError.meaning(ofCode: $0.code, status: 400) }
-        let byRank: [NodePoolError.Code] = [.denied, .quota, .noCapacity, .invalid]
+        let byRank: [NodePoolError.Code] =
+            [.denied, .quota] + (launched == 0 ? [.throttled] : []) + [.noCapacity, .invalid]
         let texts = errors.map { "\($0.code): \($0.message)" }.joined(separator: "; ")
         return NodePoolError(
             byRank.first(where: meanings.contains) ?? .noCapacity,

@@ -25,6 +25,7 @@ enum ClusterAPIGroup {
         let zone = labels["topology.kubernetes.io/zone"] ?? template?["failureDomain"]?.string ?? "any"
         var settings = PoolSettings(name: name, instanceTypes: [type], zones: [zone])
         settings.capacityTypes = [.onDemand]
+        settings.taints = KarpenterNodePool.taints(template?["taints"])
         if let most = annotations?[Self.maxSize]?.string.flatMap({ Int($0) }) {
             // Subtract only the nodes that Berth did not buy. Berth already counts its own nodes against `maxNodes`.
             let bought = nodes.count { $0.labels[NodePool.label] == name }

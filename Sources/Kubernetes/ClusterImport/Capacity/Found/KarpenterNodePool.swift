@@ -171,6 +171,9 @@ struct KarpenterNodePool {
         if let labels = template?["metadata"]?["labels"], labels.isObject {
             for (key, value) in labels.members { settings.labels[key] = value.string ?? "" }
         }
+        if !self.requirements.admit(nil, for: MachineType.gpuPresentLabel) {
+            settings.labels[MachineType.gpuPresentLabel] = "true"
+        }
         settings.taints = Self.taints(template?["spec"]?["taints"])
         settings.provider = .nodeClaims(claims)
         let nodeClass = self.cluster.nodeClass(claims.nodeClass)

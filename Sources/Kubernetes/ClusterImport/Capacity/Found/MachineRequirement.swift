@@ -17,6 +17,7 @@ extension MachineRequirement {
     /// Whether the label is user-defined and does not describe the machine. For such a label, a new node gets the value
     /// that its pods select.
     var isOwnLabel: Bool {
+        if self.key == MachineType.gpuPresentLabel { return false }
         guard let slash = self.key.firstIndex(of: "/") else { return !self.key.isEmpty }
         let domain = self.key[..<slash]
         func isIn(_ domains: [String]) -> Bool { domains.contains { domain == $0 || domain.hasSuffix(".\($0)") } }
@@ -74,6 +75,7 @@ extension MachineRequirement {
 
     /// Whether the requirement names something that only machines with accelerators have.
     var suggestsAccelerators: Bool {
+        if self.key == MachineType.gpuPresentLabel { return self.admits(nil) == false && self.admits("true") == true }
         if self.key.contains("-gpu-") || self.key.contains("-accelerator-") {
             return ["In", "Exists", "Gt", "Gte"].contains(self.operation)
         }

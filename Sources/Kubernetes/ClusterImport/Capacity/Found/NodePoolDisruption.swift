@@ -17,6 +17,9 @@ enum NodePoolDisruption {
         }
         for budget in KarpenterNodeClass.list(disruption?["budgets"]) {
             let reasons = KarpenterNodeClass.list(budget["reasons"]).compactMap(\.string)
+            let known = Set(reasons.compactMap(NodeDisruptionBudget.Reason.init))
+            // Such a budget is for something else, such as Karpenter's repairs.
+            if known.isEmpty, !reasons.isEmpty { continue }
             let limit = Self.limit(budget["nodes"])
             var windows: [WeeklyWindow?] = [nil]
             if let schedule = budget["schedule"]?.string {
@@ -31,7 +34,6 @@ enum NodePoolDisruption {
             }
             pool.settings.disruptionBudgets += windows.map { window in
                 var budget = NodeDisruptionBudget(limit: limit, window: window)
-                let known = Set(reasons.compactMap(NodeDisruptionBudget.Reason.init))
                 if !known.isEmpty { budget.reasons = known }
                 return budget
             }
