@@ -20,7 +20,7 @@ extension PlanReport {
         .object([
             .init("topologyKey", .string(domain.topologyKey)), .init("value", .string(domain.value)),
             .init("matchingPods", .integer(domain.matchingPods)), .init("node", .string(domain.node.rawValue)),
-            .init("taint", Self.value(of: domain.taint)),
+            .init("taint", domain.taint.map { Self.value(of: $0) } ?? .null),
         ])
     }
 

@@ -11,7 +11,8 @@ extension PlanReport {
             switch subject {
             case .pod(let key):
                 self.explainPod(key, style) + self.impairment(of: self.gang(ofMember: key), style)
-                    + self.idleLines(style) { $0.pods.contains(key) } + self.moveLines { $0.key == key }
+                    + self.stuckLines(style) { $0.key == key } + self.idleLines(style) { $0.pods.contains(key) }
+                    + self.moveLines { $0.key == key }
             case .group(let key):
                 self.explainGroup(key, style) + self.impairment(of: key, style)
                     + self.idleLines(style) { $0.gang == key } + self.moveLines { self.gang(ofMember: $0.key) == key }

@@ -60,7 +60,6 @@ extension PlanReport {
     /// What a user can do for the gang.
     package func remedy(for gang: ImpairedGang) -> String {
         let node = gang.worst.node
-        let taint = "kubectl taint node \(node) node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
         switch gang.worst.fate {
         case .onFaultyNode:
             return self.node(node)?.healthFacts.isDueForRepair == true
@@ -73,9 +72,7 @@ extension PlanReport {
                 return "pod \(successor.pod.name) is pending: "
                     + (self.wayOut(of: successor) ?? self.message(for: successor))
             }
-            guard gang.worst.fate == .gone else {
-                return "bring the node back, or make sure that its machine is off and run: \(taint)"
-            }
+            guard gang.worst.fate == .gone else { return Self.remedy(forDown: node) }
             return gang.running.contains { self.pod($0)?.controllerName != nil }
                 ? "wait for its controller to create the missing pod again; if it does not, delete the gang"
                 : "create the missing pod again, or delete the gang"
@@ -110,6 +107,10 @@ extension PlanReport {
             lines.append("  \(style.warning(gang.state.rawValue)): \(self.message(for: gang))")
             lines.append("      " + style.quiet("fix: ") + self.remedy(for: gang))
         }
+        for pod in self.stuckPods {
+            lines.append("  \(style.warning(Self.stuckReason)): \(self.message(forStuck: pod))")
+            lines.append("      " + style.quiet("fix: ") + Self.remedy(forDown: pod.node))
+        }
         lines += self.idleTableLines(style)
         lines += self.refusalLines(style)
         let alike = Dictionary(grouping: self.unhealthyNodes) { [$0.health.state.rawValue, $0.health.cause ?? "-"] }
@@ -142,8 +143,15 @@ extension PlanReport {
                 .init("fix", .string(self.remedy(for: gang))),
             ])
         }
+        let stuck: [ReportValue] = self.stuckPods.map { pod in
+            .object([
+                .init("pod", .string(pod.key.description)), .init("node", .optional(pod.node?.rawValue)),
+                .init("message", .string(self.message(forStuck: pod))),
+                .init("fix", .string(Self.remedy(forDown: pod.node))),
+            ])
+        }
         return [
-            ("unhealthyNodes", nodes), ("impairedGangs", gangs), ("refusals", self.refusalValues),
+            ("unhealthyNodes", nodes), ("impairedGangs", gangs), ("stuckPods", stuck), ("refusals", self.refusalValues),
             ("idleHolders", self.idleHolderValues),
         ]
         .filter { !$1.isEmpty }.map { .init($0, .array($1)) }

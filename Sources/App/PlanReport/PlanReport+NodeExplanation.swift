@@ -23,6 +23,7 @@ extension PlanReport {
         for gang in self.impairedGangs where gang.members.contains(where: { $0.node == name }) {
             lines += self.impairment(of: gang.gang, TableStyle())
         }
+        lines += self.stuckLines(TableStyle()) { $0.node == name }
         lines += self.idleLines(TableStyle()) { $0.nodes.contains(name) }
         if let kept = self.keptNodes.first(where: { $0.node == name }) {
             lines += ["", "Unused, but not scaled down:"]

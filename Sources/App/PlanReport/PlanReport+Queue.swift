@@ -42,7 +42,7 @@ extension PlanReport {
             return false
         }
         guard case .unknown(let obstacle) = self.start(of: entry) else { return true }
-        return [.noRunTimes, .awaitsTermination].contains(obstacle)
+        return [.noRunTimes, .notShortOfDevices, .awaitsTermination].contains(obstacle)
     }
 
     /// The workload whose end the entry waits for last.

@@ -64,11 +64,17 @@ extension ReasonText {
 
     private func silentMachine(_ pending: PendingPod) -> String {
         let wanted = self.pod(pending)?.deviceRequests.map(\.resource) ?? []
-        let silent = self.silentNodes.filter { $0.unreportedDevices.map(wanted.contains) ?? false }
+        func isInvalid(_ node: NodeState) -> Bool {
+            node.labels["nvidia.com/gpu.product"]?.hasSuffix("-MIG-INVALID") == true
+        }
+        let wantsSlices: Bool = wanted.contains { $0.rawValue.hasPrefix("nvidia.com/mig-") }
+        let silent = self.silentNodes.filter {
+            $0.unreportedDevices.map(wanted.contains) == true || wantsSlices && isInvalid($0)
+        }
         guard let first = silent.first, let resource = first.unreportedDevices else {
             return self.emptyResource(pending)
         }
-        if first.labels["nvidia.com/gpu.product"]?.hasSuffix("-MIG-INVALID") ?? false {
+        if isInvalid(first) {
             return
                 "; \(first.name) offers none of its GPUs: their MIG layouts differ, and the device plugin's MIG strategy "
                 + "'single' requires identical layouts"

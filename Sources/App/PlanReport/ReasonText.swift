@@ -342,9 +342,12 @@ struct ReasonText: Sendable {
 
     private static func obstacle(_ evidence: Evidence) -> String {
         guard let domain = evidence.unreachableDomain else { return "" }
-        return
-            "; node \(domain.node) counts with \(AmountText.count(domain.matchingPods, "matching pod")), "
-            + "but has the taint \(Self.text(of: domain.taint))"
+        let counts: String = "counts with \(AmountText.count(domain.matchingPods, "matching pod"))"
+        guard let taint = domain.taint else {
+            return
+                "; \(domain.value) \(counts), but has no node that could run the pod: a node selector can leave it out"
+        }
+        return "; node \(domain.node) \(counts), but has the taint \(Self.text(of: taint))"
     }
 
     func nodeCount(_ reason: ReasonCode, _ evidence: Evidence) -> String {

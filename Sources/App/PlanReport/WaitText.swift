@@ -64,6 +64,7 @@ enum WaitText {
         case .exceedsShare: "it can never fit in its owner's share"
         case .awaitsNewNode: "it waits for a new node"
         case .awaitsTermination: "it waits for pods to terminate"
+        case .notShortOfDevices: "free GPUs are not what it lacks"
         case .noRunTimes: "no running pod has a start time or a run time"
         }
     }

@@ -30,8 +30,8 @@ struct AllReducePredictor {
 
     private let model: AllReduceModel
     private let nodes: [NodeState]
-    /// The number of devices in the largest NVLink domain (a node, or a clique of nodes). Devices in use are included.
-    private var largestDomain = 0
+    /// The number of devices in the largest NVLink domain of several nodes. Devices in use are included.
+    private var largestClique = 0
     private var largestNode = 0
     /// The bandwidth of the fastest NVLink on any node.
     private var bestLinkBytesPerSecond = 0.0
@@ -50,7 +50,7 @@ struct AllReducePredictor {
             if products.last != .some(product) { products.append(product) }
         }
         self.bestLinkBytesPerSecond = Set(products).map(model.nvlink(product:)).max() ?? 0
-        self.largestDomain = max(self.largestNode, devicesByClique.values.max() ?? 0)
+        self.largestClique = devicesByClique.values.max() ?? 0
     }
 
     /// The node's GPU model, spelled as in the label of GPU feature discovery.
@@ -65,13 +65,25 @@ struct AllReducePredictor {
     func prediction(for ring: [Place]) -> AllReducePrediction? {
         let gpus = ring.reduce(0) { $0 + $1.gpuCount }
         guard gpus > 1, !self.usesTPUs(ring) else { return nil }
-        let links: [Double] = Set(ring.map { Self.product(of: self.nodes[$0.node]) }).map(self.model.nvlink(product:))
-        let slowestLink = links.min() ?? self.model.pcieBytesPerSecond
+        let slowestLink: Double = min(
+            self.link(ring), self.sharesNode(ring) ? self.model.pcieBytesPerSecond : .infinity)
         let rate = self.isOneNVLinkDomain(ring) ? slowestLink : min(slowestLink, self.networkRate(ring))
         let seconds = self.model.ringSeconds(gpuCount: gpus, bytesPerSecond: rate)
         return AllReducePrediction(
             payloadBytes: self.model.payloadBytes, seconds: seconds,
             boundSeconds: min(seconds, self.boundSeconds(ring, gpus: gpus)))
+    }
+
+    private func link(_ ring: [Place]) -> Double {
+        Set(ring.map { Self.product(of: self.nodes[$0.node]) }).map(self.model.nvlink(product:)).min()
+            ?? self.model.pcieBytesPerSecond
+    }
+
+    /// A pod sees only its own GPUs, so NCCL uses no NVLink between two pods of a node. Only a fabric of several nodes
+    /// connects GPUs across pods.
+    private func sharesNode(_ ring: [Place]) -> Bool {
+        let nodes: [Int] = ring.filter { $0.gpuCount > 0 && self.nodes[$0.node].nvlinkDomain == nil }.map(\.node)
+        return Set(nodes).count < nodes.count
     }
 
     /// The chips of a TPU slice have their own links, which the model does not describe and which no pod requests.
@@ -96,26 +108,29 @@ struct AllReducePredictor {
     }
 
     /// If an empty NVLink domain could hold all members, the bound uses the fastest NVLink. Otherwise it uses the
-    /// network, with as many members per node as fit on the largest node.
+    /// network, with as many members per node as fit on the largest node, or PCIe if all fit there.
     private func boundSeconds(_ ring: [Place], gpus: Int) -> Double {
-        if self.largestDomain >= gpus {
+        if self.largestClique >= gpus || ring.count(where: { $0.gpuCount > 0 }) == 1 {
             return self.model.ringSeconds(gpuCount: gpus, bytesPerSecond: self.bestLinkBytesPerSecond)
         }
         let perMember = ring.map { self.model.network(requests: $0.networkRequests) ?? 0 }.max() ?? 0
         let fewestGPUs = max(1, ring.map(\.gpuCount).min() ?? 1)
         let membersPerNode = Double(max(1, self.largestNode / fewestGPUs))
         let network = max(perMember * membersPerNode, self.model.tcpBytesPerSecondPerNode)
-        return self.model.ringSeconds(gpuCount: gpus, bytesPerSecond: min(self.bestLinkBytesPerSecond, network))
+        let rate: Double = max(network, self.largestNode >= gpus ? self.model.pcieBytesPerSecond : 0)
+        return self.model.ringSeconds(gpuCount: gpus, bytesPerSecond: min(self.bestLinkBytesPerSecond, rate))
     }
 
-    /// Warns if members on several nodes request no RDMA network, because the all-reduce then falls back to TCP.
+    /// Warns if the all-reduce falls back to TCP between nodes, or else to PCIe between the pods of a node.
     func notes(on ring: [Place]) -> [String] {
         let members = ring.filter { $0.gpuCount > 0 }
-        guard Set(members.map(\.node)).count > 1, !self.isOneNVLinkDomain(members), !self.usesTPUs(members) else {
-            return []
+        guard !self.usesTPUs(members) else { return [] }
+        if !self.isOneNVLinkDomain(members),
+            members.contains(where: { self.model.network(requests: $0.networkRequests) == nil })
+        {
+            return ["members do not request an RDMA network; all-reduce between nodes falls back to TCP"]
         }
-        let lacksNetwork = members.contains { self.model.network(requests: $0.networkRequests) == nil }
-        return lacksNetwork
-            ? ["members do not request an RDMA network; all-reduce between nodes falls back to TCP"] : []
+        guard self.sharesNode(members), self.link(members) > 2 * self.model.pcieBytesPerSecond else { return [] }
+        return ["members on one node do not see each other's GPUs; one pod for each node would use NVLink"]
     }
 }

@@ -18,10 +18,15 @@ public struct AllReduceModel: Hashable, Sendable {
     public var payloadBytes: Int64 = 1 << 30
     /// NVLink bandwidths. The first pattern that occurs in the GPU's product name applies.
     public var nvlinkRates: [Rate] = [
-        Rate("B200", bytesPerSecond: 900e9), Rate("B300", bytesPerSecond: 900e9),
-        Rate("H100-PCIe", bytesPerSecond: 64e9), Rate("H100", bytesPerSecond: 450e9),
+        // Bridges join at most pairs of PCIe cards, and a MIG slice has no NVLink.
+        Rate("H100-PCIe", bytesPerSecond: 64e9), Rate("H800-PCIe", bytesPerSecond: 64e9),
+        Rate("H100-NVL", bytesPerSecond: 64e9), Rate("H200-NVL", bytesPerSecond: 64e9),
+        Rate("V100-PCIE", bytesPerSecond: 16e9), Rate("V100S", bytesPerSecond: 16e9),
+        Rate("PCIe", bytesPerSecond: 32e9),
+        Rate("PCIE", bytesPerSecond: 32e9), Rate("RTX", bytesPerSecond: 32e9), Rate("-MIG-", bytesPerSecond: 32e9),
+        Rate("B200", bytesPerSecond: 900e9), Rate("B300", bytesPerSecond: 900e9), Rate("H100", bytesPerSecond: 450e9),
         Rate("H200", bytesPerSecond: 450e9), Rate("H800", bytesPerSecond: 200e9), Rate("H20", bytesPerSecond: 450e9),
-        Rate("A100-PCIE", bytesPerSecond: 32e9), Rate("A100", bytesPerSecond: 300e9),
+        Rate("A100", bytesPerSecond: 300e9),
         Rate("A800", bytesPerSecond: 200e9), Rate("V100-SXM", bytesPerSecond: 150e9),
         Rate("V100", bytesPerSecond: 16e9),
     ]

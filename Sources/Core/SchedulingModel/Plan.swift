@@ -252,11 +252,12 @@ public struct Evidence: Hashable, Sendable {
         public var topologyKey: String
         public var value: String
         public var matchingPods: Int
-        /// A node of the domain. `taint` is a taint of this node that the pod does not tolerate.
+        /// A node of the domain. `taint` is a taint of this node that the pod does not tolerate; nil if the node
+        /// is unsuitable in another way, as by having no GPU.
         public var node: NodeName
-        public var taint: Taint
+        public var taint: Taint?
 
-        public init(topologyKey: String, value: String, matchingPods: Int, node: NodeName, taint: Taint) {
+        public init(topologyKey: String, value: String, matchingPods: Int, node: NodeName, taint: Taint?) {
             self.topologyKey = topologyKey
             self.value = value
             self.matchingPods = matchingPods
@@ -415,5 +416,13 @@ extension Fix {
         case .preempt(let pods, _), .freePods(let pods, _), .movePods(let pods, _): pods
         default: []
         }
+    }
+}
+
+extension Plan {
+    /// The pods with a claim that Berth cannot judge, and the other members of their gangs. kube-scheduler places them.
+    package var leftToScheduler: [PendingPod] {
+        let gangs = Set(self.pending.lazy.filter { $0.reason == .deviceSelectorUndecided }.compactMap(\.group))
+        return self.pending.filter { $0.reason == .deviceSelectorUndecided || $0.group.map(gangs.contains) == true }
     }
 }

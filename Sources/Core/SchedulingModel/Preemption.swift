@@ -72,6 +72,8 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
     public var accelerators = 0
     /// The sum of the times that the victims state between their checkpoints.
     package var checkpointSeconds: Int64 = 0
+    /// For the members above a gang's minimum: less for a later rank.
+    package var rankWeight: Int = 0
     /// Each victim's devices times the seconds that it has run.
     package var lostDeviceSeconds: Int64 = 0
     /// The negated start time of the victim that has run longest, so that younger victims are preferred.
@@ -88,6 +90,7 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
         self.evictedPods += other.evictedPods
         self.extraWeight += other.extraWeight
         self.shrunkPods += other.shrunkPods
+        self.rankWeight += other.rankWeight
         self.jobWaitSeconds = max(self.jobWaitSeconds, other.jobWaitSeconds)
         self.accelerators += other.accelerators
         self.lostDeviceSeconds = self.lostDeviceSeconds.addingSaturated(other.lostDeviceSeconds)
@@ -97,8 +100,13 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
     public static func < (lhs: Self, rhs: Self) -> Bool {
         // Swift cannot compare tuples of more than six elements.
         guard lhs.harm == rhs.harm else { return lhs.harm < rhs.harm }
-        return (lhs.jobWaitSeconds, lhs.accelerators, lhs.checkpointSeconds, lhs.lostDeviceSeconds, lhs.age)
-            < (rhs.jobWaitSeconds, rhs.accelerators, rhs.checkpointSeconds, rhs.lostDeviceSeconds, rhs.age)
+        return (
+            lhs.jobWaitSeconds, lhs.accelerators, lhs.checkpointSeconds, lhs.rankWeight, lhs.lostDeviceSeconds, lhs.age
+        )
+            < (
+                rhs.jobWaitSeconds, rhs.accelerators, rhs.checkpointSeconds, rhs.rankWeight, rhs.lostDeviceSeconds,
+                rhs.age
+            )
     }
 
     private var harm: (Int, Int, Int64, Int, Int) {

@@ -52,8 +52,8 @@ extension ScenarioRenderer {
         }
         if let domain = evidence.unreachableDomain {
             let key = "\(domain.topologyKey)=\(domain.value)"
-            parts.append(
-                "\(key) has \(domain.matchingPods), behind taint \(Self.taint(domain.taint)) of \(domain.node)")
+            let obstacle: String = domain.taint.map { "behind taint \(Self.taint($0)) of" } ?? "on unsuitable"
+            parts.append("\(key) has \(domain.matchingPods), \(obstacle) \(domain.node)")
         }
         if let subgroup = evidence.subgroup { parts.append("subgroup \(subgroup)") }
         if !evidence.domains.isEmpty { parts.append(evidence.domains.map(self.fit).joined(separator: ", ")) }

@@ -25,7 +25,7 @@ struct WorkloadTrouble {
 }
 
 extension PlanReport {
-    /// The gangs that broken nodes affect, then the workloads that hold idle GPUs.
+    /// The gangs and pods that broken nodes affect, then the workloads that hold idle GPUs.
     var troubles: [WorkloadTrouble] {
         self.impairedGangs.map { gang in
             WorkloadTrouble(
@@ -33,6 +33,11 @@ extension PlanReport {
                 remedy: self.confined(to: gang.gang.namespace).remedy(for: gang), pods: [gang.worst.pod] + gang.running,
                 lostMember: gang.state == .stalled ? gang.worst : nil)
         }
+            + self.stuckPods.map { pod in
+                WorkloadTrouble(
+                    .working, reason: Self.stuckReason, message: self.message(forStuck: pod),
+                    remedy: Self.remedy(forDown: pod.node), pods: [pod.key])
+            }
             + self.idleHolders.map { holder in
                 WorkloadTrouble(
                     .working, reason: Self.idleReason, message: Self.message(for: holder),

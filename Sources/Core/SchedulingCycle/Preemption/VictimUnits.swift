@@ -271,6 +271,7 @@ final class VictimUnits {
             var one = DisruptionCost()
             if isShrink {
                 one.shrunkPods = 1
+                one.rankWeight = pod.rank.map { max(0, 1 << 20 - $0) } ?? 0
             } else {
                 one.evictedPods = 1
                 if self.rules.isPreemptedRepeatedly(pod) { one.extraWeight = 1 << min(pod.preemptionCount, 10) - 1 }

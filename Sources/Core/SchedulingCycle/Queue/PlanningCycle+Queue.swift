@@ -27,7 +27,22 @@ extension PlanningCycle {
         self.findObstacles(&waiting)
         plan.queue = self.entries(of: waiting)
         self.addStarts(of: waiting, to: &plan.queue)
+        // Only a reservation knows which pods are in the way. The other estimates count devices.
+        let blocked: Set<PodKey> = Set(plan.pending.lazy.filter { Self.otherShortages.contains($0.reason) }.map(\.pod))
+        let holders: Set<DemandUnit.Subject> = Set(self.holds.all.map(\.unit.subject))
+        for position in waiting.indices
+        where waiting[position].obstacle == nil && !holders.contains(waiting[position].unit.subject)
+            && plan.queue[position].pods.contains(where: blocked.contains)
+        {
+            plan.queue[position].start = .unknown(.notShortOfDevices)
+            (plan.queue[position].likelySeconds, plan.queue[position].awaitedPod) = (nil, nil)
+        }
     }
+
+    private static let otherShortages: Set<ReasonCode> = [
+        .podAffinityUnsatisfied, .podAntiAffinityViolated, .topologySpreadViolated, .hostPortConflict, .volumeInUse,
+        .tooManyVolumes, .tooManyPods, .insufficientCPU, .insufficientMemory,
+    ]
 
     /// See `Plan.reviewSeconds`.
     private func reviewSeconds(for waiting: [DemandUnit]) -> Int64? {

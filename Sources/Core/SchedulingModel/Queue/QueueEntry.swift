@@ -59,6 +59,8 @@ package enum ExpectedStart: Hashable, Sendable {
         case awaitsNewNode = "AwaitsNewNode"
         /// It starts when the pods that are terminating are gone.
         case awaitsTermination = "AwaitsTermination"
+        /// Other pods are in its way, but not by their devices: as by an affinity, a port or their CPU.
+        case notShortOfDevices = "NotShortOfGPUs"
         /// No running pod has a start time or a stated run time.
         case noRunTimes = "NoRunTimes"
     }
