@@ -89,13 +89,13 @@ struct CleanupTests {
     mutating func ungates() {
         var undecided = PodState.claiming("g-0", 1, isAllocatedByPlanner: false)
         undecided.group = PodGroupKey(namespace: "ml", name: "g")
-        undecided.constraints.deviceClaims[0].problem = .undecided(condition: "url(x)", why: "url is not supported")
+        undecided.constraints.deviceClaims[0].problem = .undecided(feature: "url")
         let pods = [undecided, .gpu("g-1", count: 1, group: "g"), .gpu("single", count: 9)].map {
             ObservedPod(state: $0, uid: $0.key.name, version: 1, mechanism: .gate)
         }
         let gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: 2)
         let cleanups = self.start(ObservedCluster(nodes: [.claimable("n", .gpus(1))], pods: pods, groups: [gang]))
         #expect(cleanups.map(\.target.key.name) == ["g-0", "g-1"])
-        #expect(cleanups.allSatisfy { $0.kind == .ungate })
+        #expect(cleanups.allSatisfy { $0.kind == .leaveClaims(of: gang.key) })
     }
 }

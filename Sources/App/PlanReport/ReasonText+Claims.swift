@@ -45,10 +45,8 @@ extension ReasonText {
             return "missing ResourceClaim or ResourceClaimTemplate for claim \(claim)"
         case .beingDeleted: return "claim \(claim): the ResourceClaim is being deleted"
         case .missingClass(let name): return "missing DeviceClass for claim \(claim): \(name) does not exist"
-        case .undecided(let condition, let why):
-            return
-                "claim \(claim): Berth cannot evaluate the selector `\(condition)` (\(why)), so kube-scheduler has to "
-                + "place the pod"
+        case .undecided(let feature):
+            return "claim \(claim): Berth does not model \(feature), so kube-scheduler has to place the pod"
         case .unreadable(let condition, let why):
             return "claim \(claim): a selector is not a valid CEL expression: `\(condition)`: \(why)"
         }

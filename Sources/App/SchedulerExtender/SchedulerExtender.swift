@@ -218,7 +218,7 @@ public final class SchedulerExtender: Sendable {
         let known = self.withView { view -> Asked<Answer>? in
             guard let pod = view.pod(ofUID: uid) else { return nil }
             let isOurs = view.isGangMember(pod) || view.asksForDevices(pod) && request.mayAskForDevices
-            return isOurs ? .answered(.pod(pod), question(&view, .pod(pod))) : .passes
+            return isOurs && !view.isLeftToScheduler(pod) ? .answered(.pod(pod), question(&view, .pod(pod))) : .passes
         }
         if let answer = known ?? nil { return answer }
         guard request.mayAskForDevices, let state = self.importedPod(request) else { return .passes }

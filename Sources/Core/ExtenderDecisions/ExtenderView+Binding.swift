@@ -14,7 +14,7 @@ extension ExtenderView {
     package mutating func bind(_ pod: Int, to name: NodeName) -> BindingVerdict {
         let state = self.state.snapshot.pods[pod]
         let isFact = self.isFactByPod[pod]
-        if state.deviceCount == 0, !isFact { return .allowed([]) }
+        if state.deviceCount == 0 || self.isLeftToScheduler(pod), !isFact { return .allowed([]) }
         let planned = self.plannedNode(of: pod)
         if planned == name { return .allowed(self.ownDevices(of: pod)) }
         if isFact { return .refused("the pod is already bound to another node") }

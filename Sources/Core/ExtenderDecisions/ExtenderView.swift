@@ -22,6 +22,8 @@ package struct ExtenderView: Sendable {
     private(set) var isFactByPod: [Bool]
     /// See `PublishedPlan.unbound`.
     let unbound: Set<PodKey>
+    /// See `Plan.leftToScheduler`.
+    private let undecided: Set<PodKey>
     var booked: Set<Int> = []
     /// Pods whose devices are no longer those in the snapshot.
     var moved: Set<Int> = []
@@ -63,6 +65,7 @@ package struct ExtenderView: Sendable {
         self.nodeTable = NodeNameTable(snapshot.nodes.lazy.map(\.name))
         self.isFactByPod = cluster.pods.map { $0.node != nil }
         self.unbound = published.unbound
+        self.undecided = Set(published.plan.leftToScheduler.map(\.pod))
         self.guardedNodes = NodeBitset(capacity: snapshot.nodes.count) { node in
             snapshot.nodes[node].devicePools.contains { $0.slotsPerDevice > 1 }
         }
@@ -105,6 +108,8 @@ package struct ExtenderView: Sendable {
     package func pod(ofUID uid: String) -> Int? { self.podByUID[uid] }
 
     package func asksForDevices(_ pod: Int) -> Bool { self.state.snapshot.pods[pod].deviceCount > 0 }
+
+    package func isLeftToScheduler(_ pod: Int) -> Bool { self.undecided.contains(self.state.snapshot.pods[pod].key) }
 
     // MARK: Identifying the pod
 

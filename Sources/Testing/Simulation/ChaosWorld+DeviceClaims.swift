@@ -93,7 +93,8 @@ extension ChaosWorld {
             case .setProtection(let isProtected):
                 guard self.store.pod(cleanup.target.key, uid: cleanup.target.uid) != nil else { break }
                 self.store.update(cleanup.target.key) { $0.observed.karpenterMark = isProtected ? .ours : .none }
-            case .ungate: self.auditor.report("\(cleanup.target.key) was ungated, although Berth knows its selectors")
+            case .ungate, .leaveClaims:
+                self.auditor.report("\(cleanup.target.key) was ungated, although Berth knows its selectors")
             case .handOver:
                 self.auditor.report("\(cleanup.target.key) was left to an autoscaler that Berth cannot know")
             }

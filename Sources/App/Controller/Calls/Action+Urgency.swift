@@ -16,7 +16,7 @@ extension Action {
 extension Cleanup {
     var urgency: CallQueue.Urgency {
         switch self.kind {
-        case .ungate, .handOver: .placement
+        case .ungate, .leaveClaims, .handOver: .placement
         case .setProtection: .preparation
         case .freeClaims, .setDeletionCost: .tidying
         }

@@ -39,6 +39,9 @@ extension Controller {
         switch cleanup.kind {
         case .freeClaims: await self.freeClaims(of: pod, key)
         case .ungate: await self.ungate(pod, key, because: ReasonCode.deviceSelectorUndecided.rawValue)
+        case .leaveClaims(let gang):
+            guard await self.ungate(pod, key, because: ReasonCode.deviceSelectorUndecided.rawValue) else { return }
+            self.write([ClusterEvent(leavingClaimsOf: cleanup.target, in: gang)])
         case .handOver(let autoscaler):
             guard await self.ungate(pod, key, because: UnservedPod.Reason.leftToAutoscaler.rawValue) else { return }
             self.reporting.events.append(ClusterEvent(handing: cleanup.target, to: autoscaler))
@@ -105,4 +108,17 @@ extension Controller {
 
     /// The API path of ResourceClaims; nil if the cluster does not serve them.
     var deviceClaims: ResourcePath? { self.paths.first { $0.plural == "resourceclaims" } }
+}
+
+extension ClusterEvent {
+    fileprivate init(leavingClaimsOf pod: PodTarget, in gang: PodGroupKey?) {
+        let cause: String = "uses a feature that Berth does not model, so Berth has removed its gate"
+        self.init(
+            apiVersion: "v1", kind: "Pod", namespace: pod.key.namespace, name: pod.key.name, uid: pod.uid,
+            reason: ReasonCode.deviceSelectorUndecided.rawValue,
+            note: gang.map {
+                "a claim in gang \($0) \(cause); kube-scheduler places the members one by one, and the gang may not start whole"
+            } ?? "a claim of the pod \(cause); kube-scheduler places the pod", isWarning: gang != nil,
+            action: "Scheduling")
+    }
 }

@@ -24,6 +24,14 @@ extension PlanReport {
     ) {
         self.warnOfUngatedClaims(configuration, object: object)
         self.warnOfUngatedGangs(configuration, object: object)
+        let gangs: [String] = Set(self.plan.leftToScheduler.compactMap(\.group)).sorted().map(\.description)
+        guard !gangs.isEmpty else { return }
+        self.warnings.append(
+            PlanWarning(
+                code: "GangLeftToScheduler",
+                message:
+                    "gang \(AmountText.list(gangs)) may not start whole: a claim uses a feature that Berth does not "
+                    + "model, so kube-scheduler places the members one by one", objects: gangs.map { "Gang \($0)" }))
     }
 
     /// The cluster's default scheduler asks the extender only about pods that request an accelerator by name.

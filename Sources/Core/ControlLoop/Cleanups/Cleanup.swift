@@ -1,3 +1,5 @@
+package import SchedulingModel
+
 /// An API call about a pod that neither places nor evicts it. Repeating it is safe.
 ///
 /// 1. Wait until no other call about the pod is in progress.
@@ -9,10 +11,11 @@ package struct Cleanup: Hashable, Sendable {
         /// has reserved, as kube-scheduler does. Such allocations remain if a binding was refused, or if a process
         /// ended before the binding.
         case freeClaims
-        /// Removes Berth's gate without pinning the pod, so that kube-scheduler places it. For a pod with a device
-        /// selector that Berth cannot evaluate, for the other members of its gang, for a pod of another scheduler,
-        /// and for one that holds up the released members of its PodGroup.
+        /// Removes Berth's gate without pinning the pod, so that kube-scheduler places it. For a pod of another
+        /// scheduler, and for one that holds up the released members of its PodGroup.
         case ungate
+        /// The same for a pod of `Plan.leftToScheduler`, with its gang.
+        case leaveClaims(of: PodGroupKey?)
         /// The same for a pod of `Handovers`, with the autoscaler's name.
         case handOver(to: String)
         /// See `DeletionCosts`.

@@ -35,7 +35,7 @@ struct Cleanups: Sendable {
     /// - Parameter purchases: Nil if the survey has not decided what to buy.
     func survey(_ plan: Plan, after purchases: PurchasePlan?, _ view: ClusterView) -> [Proposal] {
         let handedOver = self.autoscaler.map { Handovers(to: $0, view).pods(in: plan, after: purchases) } ?? []
-        let gangs = Set(plan.pending.lazy.filter { $0.reason == .deviceSelectorUndecided }.compactMap(\.group))
+        let undecided: Set<PodKey> = Set(plan.leftToScheduler.map(\.pod))
         // From Kubernetes 1.37, kube-scheduler binds no pod of a PodGroup while one of them has a gate.
         lazy var released = Dictionary(
             view.pods.values.filter { $0.schedulingGroup != nil && $0.isPinnedByUs && !view.isLeaving($0) }.map {
@@ -49,9 +49,7 @@ struct Cleanups: Sendable {
                     pod.state.claimsDevices && pod.state.constraints.deviceClaims.contains(where: \.isReservedByUs)
                 return holdsDevices ? Need(kind: .freeClaims, pod: pod) : nil
             case .gate:
-                let isUndecided =
-                    pending.reason == .deviceSelectorUndecided || pending.group.map(gangs.contains) == true
-                if isUndecided { return Need(kind: .ungate, pod: pod) }
+                if undecided.contains(pending.pod) { return Need(kind: .leaveClaims(of: pending.group), pod: pod) }
                 if let autoscaler = self.autoscaler, handedOver.contains(pending.pod) {
                     return Need(kind: .handOver(to: autoscaler.name), pod: pod)
                 }

@@ -72,8 +72,8 @@ public struct DeviceClaim: Hashable, Sendable {
         case missing
         case beingDeleted
         case missingClass(String)
-        /// Berth cannot evaluate this condition, so kube-scheduler has to place the pod.
-        case undecided(condition: String, why: String)
+        /// Berth does not model this feature, so kube-scheduler has to place the pod.
+        case undecided(feature: String)
         /// A condition that cannot be parsed, so no device can match it.
         case unreadable(condition: String, why: String)
     }

@@ -67,9 +67,10 @@ struct InventoryBuilder {
         draft.incompleteDrivers = Set(draft.incompleteDrivers).sorted()
         if let known = self.known[draft] { return known }
         let visible = draft.contents.map { CELValue(device: $0.device, driver: $0.driver) }
+        let unmodelled: [String?] = draft.contents.map(\.device.unmodelledField)
         let new = DeviceInventory(
             devices: draft.devices, counters: draft.counters,
-            selections: self.judge.select(self.selections, among: visible),
+            selections: self.judge.select(self.selections, among: visible, unmodelled: unmodelled),
             incompleteDrivers: draft.incompleteDrivers)
         let inventory = self.inventories.insert(new).memberAfterInsert
         self.known[draft] = inventory

@@ -123,7 +123,10 @@ struct PodClaims {
                 if let problem = self.objects.problem(ofSelector: selector.expression) { return problem }
             }
         }
-        return nil
+        if let field = spec.unknownField { return .undecided(feature: "the field \(field)") }
+        guard !spec.constraints.isEmpty else { return nil }
+        let list: String? = ClaimInterest(spec).attributes.intersection(self.objects.listAttributes).min()
+        return list.map { .undecided(feature: "a constraint on the list attribute \($0)") }
     }
 
     // MARK: Extended resources served by a DeviceClass

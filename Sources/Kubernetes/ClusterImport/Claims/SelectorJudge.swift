@@ -66,8 +66,10 @@ struct SelectorJudge {
     }
 
     /// For each selection, the devices that match both the selectors of its DeviceClass and its own conditions.
+    ///
+    /// - Parameter unmodelled: `PublishedDevice.unmodelledField` of each device.
     mutating func select(
-        _ selections: some Sequence<DeviceSelection>, among devices: [CELValue]
+        _ selections: some Sequence<DeviceSelection>, among devices: [CELValue], unmodelled: [String?]
     ) -> [DeviceSelection: SelectedDevices] {
         var verdictsByClass: [String: [DeviceVerdict]] = [:]
         var result: [DeviceSelection: SelectedDevices] = [:]
@@ -81,7 +83,12 @@ struct SelectorJudge {
             verdictsByClass[selection.deviceClass] = ofClass
             for (position, verdict) in self.verdicts(on: devices, selection.conditions, after: ofClass).enumerated() {
                 switch verdict {
-                case .matches: selected.matching.append(position)
+                case .matches:
+                    if let field = unmodelled[position] {
+                        selected.addFailing(position, "a device with \(field)", isUndecided: true)
+                    } else {
+                        selected.matching.append(position)
+                    }
                 case .differs: break
                 case .failure(let error): selected.addFailing(position, error, isUndecided: false)
                 case .unknown(let part): selected.addFailing(position, part, isUndecided: true)

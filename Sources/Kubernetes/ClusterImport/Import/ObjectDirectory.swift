@@ -46,6 +46,7 @@ final class ObjectDirectory {
     /// The look-ups since `recordingDependencies` was called; nil outside of it.
     private var noted: [Dependency]?
     /// Computed on first use.
+    private var knownListAttributes: Set<String>?
     private var knownPriorities: PriorityIndex?
     private var knownNamespaces: NamespaceIndex?
     private var knownFreeVolumes: FreeVolumeIndex?
@@ -106,6 +107,20 @@ final class ObjectDirectory {
     func evictionRules(ofJob key: PodGroupKey) -> JobEvictionRules? {
         self.note(JobEvictionIndex.dependency(key))
         return self.jobs.rules(of: key, self)
+    }
+
+    /// The full names of the attributes that some device publishes as a list.
+    var listAttributes: Set<String> {
+        self.note(Dependency(ObjectKind.resourceSlice))
+        if let knownListAttributes { return knownListAttributes }
+        var names: Set<String> = []
+        for slice: ResourceSlice in self.all(.resourceSlice) {
+            for case (let name, .list) in slice.devices.lazy.flatMap(\.attributes) {
+                names.insert(InventoryBuilder.fullName(name, driver: slice.driver))
+            }
+        }
+        self.knownListAttributes = names
+        return names
     }
 
     func hasUngatedLauncher(_ job: PodGroupKey) -> Bool {
@@ -275,6 +290,7 @@ final class ObjectDirectory {
         }
         let isEmpty = self.entries[key.kind] == nil
         if key.kind == .priorityClass { self.knownPriorities = nil }
+        if key.kind == .resourceSlice { self.knownListAttributes = nil }
         if key.kind == .namespace { self.knownNamespaces = nil }
         if key.kind == .volume { self.knownFreeVolumes = nil }
         if key.kind == .storageCapacity { self.knownCapacities = nil }

@@ -50,6 +50,8 @@ public struct PublishedDevice: Hashable, Sendable, ObjectReadable {
     public var bindingConditions: [String]
     public var bindingFailureConditions: [String]
     public var allowsMultipleAllocations: Bool
+    /// A field that limits the device's use in a way that Berth does not model.
+    package let unmodelledField: String?
     public var hasErrors: Bool
 
     public init?(reading fields: ObjectReader) {
@@ -67,6 +69,12 @@ public struct PublishedDevice: Hashable, Sendable, ObjectReadable {
         self.bindingConditions = fields.strings("bindingConditions")
         self.bindingFailureConditions = fields.strings("bindingFailureConditions")
         self.allowsMultipleAllocations = fields.boolean("allowMultipleAllocations") ?? false
+        let uses: [JSONValue] = fields.value["consumesCounters"].map { Array($0.elements) } ?? []
+        let parts: [JSONValue] = [fields.value] + uses + uses.flatMap { $0["counters"]?.members.map(\.value) ?? [] }
+        self.unmodelledField = [
+            "nodeAllocatableResources", "nodeAllocatableResourceMappings", "compatibilityGroups", "valueFrom",
+        ]
+        .first { key in parts.contains { $0[key]?.isNull == false } }
         self.hasErrors = fields.errorCount > errorsBefore
     }
 }

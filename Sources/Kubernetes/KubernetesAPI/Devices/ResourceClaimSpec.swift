@@ -3,13 +3,31 @@ public struct ResourceClaimSpec: Hashable, Sendable, ObjectReadable {
     public var requests: [ClaimRequest]
     public var constraints: [ClaimConstraint]
     public var configuration: [DeviceConfiguration]
+    /// A field that Berth does not know. It may change which devices the claim gets.
+    package let unknownField: String?
 
     public init?(reading fields: ObjectReader) {
         let devices = fields.object("devices")
         self.requests = devices?.objects("requests", as: ClaimRequest.self) ?? []
         self.constraints = devices?.objects("constraints", as: ClaimConstraint.self) ?? []
         self.configuration = devices?.objects("config", as: DeviceConfiguration.self) ?? []
+        self.unknownField = devices.flatMap { Self.unknownField(in: $0.value) }
     }
+
+    private static func unknownField(in value: JSONValue, depth: Int = 0) -> String? {
+        guard depth < 8 else { return nil }
+        if let key = value.members.first(where: { !Self.knownFields.contains($0.key) && !$0.value.isNull })?.key {
+            return String(key.prefix(80))
+        }
+        let parts: [JSONValue] =
+            Array(value.elements) + ["requests", "constraints", "exactly", "firstAvailable"].compactMap { value[$0] }
+        return parts.lazy.compactMap { Self.unknownField(in: $0, depth: depth + 1) }.first
+    }
+
+    private static let knownFields: Set<String> = [
+        "requests", "constraints", "config", "name", "exactly", "firstAvailable", "deviceClassName", "selectors",
+        "allocationMode", "count", "adminAccess", "tolerations", "capacity", "matchAttribute", "distinctAttribute",
+    ]
 }
 
 /// One request of a claim. It is met by the devices of one of its alternatives.
