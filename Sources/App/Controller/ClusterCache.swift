@@ -114,10 +114,12 @@ final class ClusterCache: Sendable {
     }
 
     /// The changes since the last call; everything on the first call. Nil if nothing has changed.
-    func takeChanges() -> Changes? {
+    ///
+    /// - Parameter evenIfEmpty: Whether to return a value all the same.
+    func takeChanges(evenIfEmpty: Bool = false) -> Changes? {
         let paths = self.paths.withLock { $0.first + $0.later }
         return self.collections.withLock { collections in
-            var changes: Changes?
+            var changes: Changes? = evenIfEmpty ? Changes() : nil
             var listed: [String] = []
             for path in paths {
                 guard let index = collections.index(forKey: path) else { continue }

@@ -55,13 +55,21 @@ final class ClusterObserver {
     /// The problems of the objects that the last call of `observe` has read.
     var recentFindings: [Finding] { self.importer.recentFindings }
 
+    /// When `observe` is due without a change, in seconds since 1970.
+    var nextReviewSeconds: Int64? { self.importer.nextReviewSeconds }
+
+    func takeNotices() -> [PodNotice] { self.importer.takeNotices() }
+
     var reportSettings: ReportSettings { ReportSettings(self.configuration, pools: self.declaredPools) }
 
     /// Returns the whole cluster on the first call, and the changes after that.
     ///
     /// Pods that do not exist yet, which a dry run creates from their workloads, are left out because no action on them
     /// is possible. Late members are the exception, because their leader cannot start without them.
-    func observe(_ changes: ClusterCache.Changes) -> [Event] {
+    func observe(_ changes: ClusterCache.Changes, atSeconds now: Int64 = 0) -> [Event] {
+        self.importer.advance(
+            toSeconds: now, quotas: changes.objects.filter(QuotaRoom.isQuota),
+            removed: changes.removed.filter(QuotaRoom.isQuota))
         // A StatefulSet deletes a failed pod at once, so a refused pod may already be among the removed objects.
         let refusals = [changes.removed, changes.objects].joined().compactMap(KubeletRefusal.init)
         return refusals.map(Event.podRefused) + self.importChanges(changes)

@@ -31,6 +31,8 @@ public actor Controller {
     private let began = ContinuousClock.now
     private var wake: Task<Void, Never>?
     private var importDue: (task: Task<Void, Never>, urgency: ImportPace.Urgency)?
+    /// Wakes the import at `ClusterObserver.nextReviewSeconds`.
+    private var review: Task<Void, Never>?
     private var importPace = ImportPace()
     var analysisJob = BackgroundJob()
     var packingSchedule = PackingSchedule()
@@ -229,6 +231,7 @@ public actor Controller {
         self.isStopping = true
         self.wake?.cancel()
         self.importDue?.task.cancel()
+        self.review?.cancel()
         self.takeover?.cancel()
         self.suspendedJobs.round?.cancel()
         let running: [Task<Void, Never>] =
@@ -320,11 +323,14 @@ public actor Controller {
         self.importDue = nil
         guard !self.isStopping, self.cache.isSynced else { return }
         defer { self.finishWatchedCalls() }
-        guard var changes = self.cache.takeChanges() else { return }
+        let seconds: Int64 = (self.loop.configuration.epochMillis + self.nowMillis) / 1000
+        defer { self.scheduleReview(atSeconds: seconds) }
+        let isReviewDue: Bool = self.observer.nextReviewSeconds ?? .max <= seconds
+        guard var changes = self.cache.takeChanges(evenIfEmpty: isReviewDue) else { return }
         self.takePlaceholders(from: &changes)
         self.metrics.set(.synced, to: self.failingWatches.paths.isEmpty ? 1 : 0)
         let watch = Stopwatch()
-        let events = self.observer.observe(changes)
+        let events = self.observer.observe(changes, atSeconds: seconds)
         self.metrics.set(.findings, to: Double(self.observer.findingCount))
         self.findingLog.write(self.observer.recentFindings, to: self.journal, atMillis: self.nowMillis)
         self.noteKueue(changes)
@@ -332,7 +338,6 @@ public actor Controller {
         let owners = self.observer.ownerChanges(changes)
         self.loop.receive(owners.update, atMillis: self.nowMillis)
         if self.loop.isLeader, !owners.succeededPods.isEmpty || !owners.completedOwners.isEmpty {
-            let seconds = (self.loop.configuration.epochMillis + self.nowMillis) / 1000
             let warnings = self.reporting.earlyCompletions.take(owners, atSeconds: seconds) { self.loop.pod($0) != nil }
             self.reporting.events += warnings
         }
@@ -341,11 +346,21 @@ public actor Controller {
         self.options.onChanges?(events)
         self.noteWork(watch, .imports)
         self.apply(events)
+        self.reportNotices()
         self.noteSuspendedJobs(in: changes)
         self.resumeJobs()
         // This replica may become the leader before its first import. If so, audit the running pods now.
         if self.loop.isLeader, case .observed? = events.first {
             for record in PodRecord.present(in: self.loop) { self.journal.audit(record) }
+        }
+    }
+
+    private func scheduleReview(atSeconds now: Int64) {
+        self.review?.cancel()
+        self.review = self.observer.nextReviewSeconds.map { due in
+            Task {
+                if (try? await Task.sleep(for: .seconds(min(max(1, due - now), 3600)))) != nil { self.importSoon() }
+            }
         }
     }
 

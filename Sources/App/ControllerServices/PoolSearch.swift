@@ -24,7 +24,9 @@ final class PoolSearch: Sendable {
         let (sources, isComplete) = await PoolSources(self.client).read()
         guard isComplete || before.isEmpty else { return nil }
         let omissions = FoundPool.omissions(in: nodes + sources, self.configuration)
-        let known = self.omissions.withLock { exchange(&$0, with: omissions) }
+        let fields: [String] = InputDoubt.unknownFields(in: sources).map(\.message)
+        let known = self.omissions.withLock { exchange(&$0, with: omissions + fields) }
+        for text in fields where !known.contains(text) { self.journal.log(.warning, "unknown field", [("what", text)]) }
         for text in omissions where !known.contains(text) {
             self.journal.log(.warning, "pool left out", [("why", text)])
         }

@@ -171,7 +171,7 @@ package struct PlanRun: Sendable {
                 of: stall.rollout, updatedCount: stall.updatedCount, oldPods: stall.oldPods,
                 uncreatedPodCount: stall.uncreatedPodCount)
         }
-        var doubts: [InputDoubt] = doubts
+        var doubts: [InputDoubt] = doubts + InputDoubt.unknownFields(in: objects)
         if listed == nil, settings.findsPools, found.isEmpty, omissions.isEmpty, cluster.snapshot.nodes.isEmpty,
             !objects.contains(where: { $0.kind == "Pod" && !$0.uid.isEmpty }), !cluster.snapshot.pods.isEmpty
         {
@@ -221,10 +221,21 @@ package struct PlanRun: Sendable {
         CommandResponse(standardError: Self.text(of: findings), status: .badInput)
     }
 
-    /// One line for each finding, in the order of the input.
+    /// One line for each finding, in the order of the input. Equal warnings about several objects share a line.
     static func text(of findings: [Finding]) -> String {
-        findings.sorted { ($0.origin, $0.description) < ($1.origin, $1.description) }
-            .map { "\($0.severity.rawValue): \($0)\n" }.joined()
+        func likeness(_ finding: Finding) -> [String?] {
+            let isShared: Bool = finding.severity == .warning && finding.object != nil
+            return [finding.field, finding.found, finding.expected, isShared ? nil : finding.description]
+        }
+        var counts: [[String?]: Int] = Dictionary(grouping: findings, by: likeness).mapValues {
+            Set($0.map(\.object)).count
+        }
+        return findings.sorted { ($0.origin, $0.description) < ($1.origin, $1.description) }.compactMap { finding in
+            counts.removeValue(forKey: likeness(finding)).map { count in
+                let others: String = count > 1 ? " (also in \(AmountText.count(count - 1, "more object")))" : ""
+                return "\(finding.severity.rawValue): \(finding)\(others)\n"
+            }
+        }.joined()
     }
 
     // MARK: Planning

@@ -28,6 +28,7 @@ extension Controller {
         guard self.loop.isLeader else {
             return (self.health.events, self.health.conditions) = (RepeatFilter(), HealthConditions())
         }
+        self.reportNotices()
         self.reporting.events += self.health.events.due(
             HealthEvents.all(in: report, self.cache), atMillis: self.nowMillis)
         self.writeHealthConditions()

@@ -1,3 +1,4 @@
+import ClusterImport
 import ControlLoop
 import KubernetesAPI
 import KubernetesClient
@@ -20,6 +21,8 @@ struct StatusReporting {
     fileprivate var cycle: UInt64?
     /// Events to write with the next batch.
     var events: [ClusterEvent] = []
+    /// The notices that wait until this replica leads.
+    fileprivate var notices: [PodNotice] = []
     var earlyCompletions = EarlyCompletions()
     /// When the next delayed status update is due; nil if none is waiting.
     var nextMillis: Int64? { self.round == nil ? self.updates.nextMillis : nil }
@@ -55,6 +58,20 @@ extension Controller {
             self.reportStatus()
             self.sleepUntilDeadline()
         }
+    }
+
+    /// The leader turns the import's notices into events. A follower keeps those for waiting pods.
+    func reportNotices() {
+        self.reporting.notices += self.observer.takeNotices()
+        guard self.loop.isLeader else {
+            return self.reporting.notices.removeAll { self.loop.pod($0.pod).map { $0.state.node != nil } ?? true }
+        }
+        self.write(
+            exchange(&self.reporting.notices, with: []).map {
+                ClusterEvent(
+                    apiVersion: "v1", kind: "Pod", namespace: $0.pod.namespace, name: $0.pod.name, uid: $0.uid,
+                    reason: $0.reason, note: $0.note, isWarning: true)
+            })
     }
 
     /// An event that cannot be written is dropped.

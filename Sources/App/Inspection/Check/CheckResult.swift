@@ -28,6 +28,8 @@ struct CheckResult {
         case passed(String)
         /// With at least one problem.
         case failed([Problem])
+        /// What the user should know, although nothing is wrong with the installation.
+        case noted([String])
 
         init(_ problems: [Problem], otherwise found: String) {
             self = problems.isEmpty ? .passed(found) : .failed(problems)
@@ -42,6 +44,8 @@ struct CheckResult {
     let outcome: Outcome
 
     var problems: [Problem] { if case .failed(let problems) = self.outcome { problems } else { [] } }
+    fileprivate var notes: [String] { if case .noted(let notes) = self.outcome { notes } else { [] } }
+
     fileprivate var found: String? { if case .passed(let text) = self.outcome { text } else { nil } }
 }
 
@@ -53,6 +57,7 @@ extension [CheckResult] {
         columns.add("CHECK", "RESULT", "DETAILS")
         for result in self {
             if let found = result.found { columns.add(result.name, "ok", found) }
+            for note in result.notes { columns.add(result.name, "note", note) }
             for problem in result.problems {
                 columns.add(result.name, "problem", problem.message)
                 columns.add("", "", "fix: \(problem.remedy)")
@@ -73,6 +78,7 @@ extension [CheckResult] {
             return ReportValue.object([
                 .init("name", .string(result.name)), .init("ok", .bool(problems.isEmpty)),
                 .init("found", .optional(result.found)), .init("problems", .array(problems)),
+                .init("notes", .strings(result.notes)),
             ])
         }
         return ReportValue.object([

@@ -70,7 +70,7 @@ package struct CheckRun {
                 return CheckResult(name: name, outcome: .failed([.init(notChecked: error)]))
             }
         }
-        let results: [CheckResult] = [
+        var results: [CheckResult] = [
             CheckResult(name: "controller", outcome: installation.outcome),
             await result("rights") { () throws(KubernetesError) in try await rights.outcome(client) },
             await result("leader") { () throws(KubernetesError) in
@@ -92,6 +92,8 @@ package struct CheckRun {
                 ).outcome(client)
             },
         ]
+        let notes: [String] = await ObjectCheck.notes(served, nodes: nodes.objects, client) + pools.notes
+        if !notes.isEmpty { results.append(CheckResult(name: "objects", outcome: .noted(notes))) }
         guard !installation.configuration.queue.guarantees.isEmpty else { return results }
         let guarantees = await result("guarantees") { () throws(KubernetesError) in
             try await GuaranteeCheck(configuration: installation.configuration).outcome(client)

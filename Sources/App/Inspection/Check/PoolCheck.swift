@@ -10,13 +10,14 @@ struct PoolCheck {
     /// The configured or found pools.
     let settings: [PoolSettings]
     let outcome: CheckResult.Outcome
+    let notes: [String]
 
     init(_ written: BerthConfiguration, _ nodes: NodeChecks, _ client: KubernetesClient) async {
         var (configuration, problems) = (written, [CheckResult.Problem]())
         if written.findsPools {
             let objects = nodes.objects + (await PoolSources(client).objects())
             configuration.pools = FoundPool.all(in: objects, written).map(\.settings)
-            problems += FoundPool.omissions(in: objects, written).map {
+            problems += FoundPool.omittedNodePools(in: objects, written).map {
                 .init(
                     "UnusablePool", "left out \($0)", remedy: "correct that NodePool, or list the pools in berth.yaml")
             }
@@ -35,6 +36,7 @@ struct PoolCheck {
         let names = completed.pools.map { $0.name + ($0.provider == nil ? " (no provider)" : "") }
         let found = AmountText.list(names) + (written.aws == nil ? "" : "; AWS was not asked")
         self.settings = completed.pools
+        self.notes = written.findsPools ? FoundPool.omittedNodeGroups(in: nodes.objects).map { "left out \($0)" } : []
         self.outcome = .init(problems, otherwise: names.isEmpty ? "none, so Berth buys no nodes" : found)
     }
 }

@@ -10,6 +10,8 @@ struct QuotaReview {
     }
 
     private var accounts: [Account]
+    /// Whether a container must state the resources that a quota limits.
+    var requiresAmounts: Bool = true
 
     /// - Parameter existing: The namespace's pods that have not terminated. The initial usage is their sum, or each
     ///   quota's `status.used` if there are no such pods.
@@ -45,7 +47,7 @@ struct QuotaReview {
     private func refusal(of usage: PodUsage, by account: Account) -> Problem? {
         let title = "ResourceQuota \(account.quota.metadata.planNamespace)/\(account.quota.metadata.name)"
         for (name, most) in account.quota.hard.sorted(by: { $0.key < $1.key }) {
-            if PodUsage.named.contains(PodUsage.canonical(name)),
+            if self.requiresAmounts, PodUsage.named.contains(PodUsage.canonical(name)),
                 let container = usage.containerWithout(PodUsage.canonical(name))
             {
                 return .error(

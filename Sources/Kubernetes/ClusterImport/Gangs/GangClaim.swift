@@ -22,6 +22,8 @@ struct GangDeclaration {
     /// Nil if unknown. All members in the input are then required.
     var minMember: Int?
     var desiredMembers: Int?
+    /// Whether a workload states the minimum for a gang scheduler, as a PodGroup does.
+    var isStated: Bool = false
     /// For a group with subgroups: the minimum number of pods in all of them together, including pods without GPU
     /// requests.
     var minPods = 0

@@ -71,6 +71,22 @@ struct GangNode {
         self.desiredMembers = self.desiredMembers.map { max(1, $0 - finished) }
     }
 
+    /// Removes the pods that `isKept` rejects, and lowers each minimum to what is left.
+    ///
+    /// - Returns: Whether the minimum of a remaining group was lowered.
+    mutating func keepOnly(_ isKept: (Pod) -> Bool) -> Bool {
+        var isLowered: Bool = false
+        for index in self.children.indices {
+            if self.children[index].keepOnly(isKept), !self.children[index].isFinished { isLowered = true }
+        }
+        self.children.removeAll(where: \.isFinished)
+        self.members.removeAll { !isKept($0.pod) }
+        let before: [Int] = [self.minMember, self.minPods]
+        self.minMember = min(self.minMember, self.children.count + self.members.count)
+        if self.minPods > 0 { self.minPods = min(self.minPods, self.allMembers.count) }
+        return isLowered || [self.minMember, self.minPods] != before
+    }
+
     // MARK: Shape
 
     /// Merges each group with its only subgroup if that subgroup is required. The outer group's name is kept.

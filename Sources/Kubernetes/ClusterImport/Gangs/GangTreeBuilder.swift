@@ -14,6 +14,8 @@ struct GangTreeBuilder {
     /// Declarations that could not be followed exactly.
     private(set) var notes: [GangNote] = []
     private(set) var nodeCountsByDomain: [ObjectKey: Int] = [:]
+    /// Whether a user has stated a minimum. Otherwise Berth has inferred it from the workload.
+    private(set) var isMinimumStated: Bool = false
     /// False if it is certain that no member has a stated run time. Only few gangs need to know.
     var mayHaveRunTime: () -> Bool = { true }
     /// The texts of `berth.dev/topology-wait` on the members, their workloads and their groups.
@@ -81,6 +83,10 @@ struct GangTreeBuilder {
                 || members.contains(where: { self.conventions.wish(of: $0).isBinding })
         else { return nil }
         self.note(declaration, path: path, members: members)
+        let isDeclared: Bool =
+            !self.identity.source.isInferred && declaration.missingObject == nil
+            && (declaration.minMember != nil || declaration.minPods > 0)
+        if isDeclared || declaration.isStated { self.isMinimumStated = true }
         let isReplaced = members.contains { TopologyWish.isStated(in: $0.metadata.annotations) }
         var node = GangNode(
             name: name, minMember: 0, desiredMembers: declaration.desiredMembers,
@@ -128,6 +134,7 @@ struct GangTreeBuilder {
         // Berth's own annotations take precedence over every convention. If members differ, the largest number counts.
         let ownMinimum = Self.largest(BerthKeys.minMember, pods)
         let ownSize = Self.largest(BerthKeys.groupSize, pods)
+        if ownMinimum ?? ownSize != nil { self.isMinimumStated = true }
         let declared = ownMinimum ?? ownSize ?? declaration.minMember
         node.minMember = declared ?? pods.count
         node.isMinimumDeclared = declared != nil

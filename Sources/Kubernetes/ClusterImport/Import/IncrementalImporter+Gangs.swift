@@ -59,6 +59,7 @@ extension IncrementalImporter {
         self.gangDependencies.record(dependencies, of: gang, before: gang.dependencies)
         gang.dependencies = dependencies
         gang.root = root
+        self.reviewWait(of: gang, isMinimumStated: builder.isMinimumStated)
         self.computeDomainUse.count(gang, -1)
         gang.nodeCountsByDomain = root == nil ? [:] : builder.nodeCountsByDomain
         gang.hasDemand = gang.members.contains {
@@ -174,6 +175,7 @@ extension IncrementalImporter {
         var used: Set<PodGroupKey> = []
         let memberCount: Int = gang.members.count { $0.state?.isTerminating == false }
         let isRigid: Bool = resolution.groups.count == 1 && resolution.groups[0].minMember >= max(2, memberCount)
+        let frozen: Set<PodKey> = gang.frozenMembers
         for pod in gang.members {
             guard let state = pod.state else { continue }
             let membership = state.schedulingPhase.countsForGangs ? resolution.memberships[pod.key] : nil
@@ -188,9 +190,12 @@ extension IncrementalImporter {
                     isRigid && membership != nil && resolution.groups[0].minMember >= self.jobSize(of: pod, in: gang)
                 cost.suspension = stopsWhole ? .ofGang : .ofLoosePods
             }
-            guard state.group != membership?.group || state.rank != membership?.rank || state.stopCost != cost else {
-                continue
-            }
+            let refuses: Bool = pod.hasOwnRefusal || frozen.contains(pod.key)
+            guard
+                state.group != membership?.group || state.rank != membership?.rank || state.stopCost != cost
+                    || state.refusesDisruption != refuses
+            else { continue }
+            pod.state?.refusesDisruption = refuses
             pod.state?.stopCost = cost
             pod.state?.group = membership?.group
             pod.state?.rank = membership?.rank

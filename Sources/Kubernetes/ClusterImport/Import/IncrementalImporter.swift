@@ -67,6 +67,9 @@ public final class IncrementalImporter {
     /// The findings about the objects and gangs that the last import has read.
     package private(set) var recentFindings: [Finding] = []
     var computeDomainUse = ComputeDomainUse()
+    var waits: MemberWaits = MemberWaits()
+    /// See `takeNotices`.
+    var notices: [PodNotice] = []
 
     /// - Parameter offers: How the cluster's nodes share devices, if the nodes are not among the objects, as when a
     ///   single pod is imported.
@@ -169,6 +172,7 @@ public final class IncrementalImporter {
             found += DeadlineAnnotations.findings(ofWorkload: object) + StopCostReader.findings(ofWorkload: object)
         }
         if let object, key.kind == .cronJob { found += StopCostReader.findings(ofCronJob: object) }
+        if let object { found += KeyReview.findings(in: object) }
         self.setFindings(found, about: key)
         if key.kind == .node || key.kind == .csiNode || key.kind == .nodeResourceTopology {
             // Most node updates do not affect the node's pods. `importNodes` marks the pods stale if the imported node
@@ -278,7 +282,8 @@ public final class IncrementalImporter {
             if let node { changes.nodes.append(node.state) } else { changes.removedNodes.append(NodeName(name)) }
             guard let entry = self.objects.entry(.node, "", name) else { continue }
             let place = (entry.object.origin, entry.object.title)
-            self.setFindings(entry.findings + (node?.problems ?? []).map { $0.finding(at: place) }, about: key)
+            let found: [Finding] = entry.findings + KeyReview.findings(in: entry.object)
+            self.setFindings(found + (node?.problems ?? []).map { $0.finding(at: place) }, about: key)
         }
         if let dependency = self.objects.put(self.offers.summary) {
             self.markDependentsStale(of: dependency)
@@ -313,6 +318,7 @@ public final class IncrementalImporter {
         if let object { self.noteFailure(of: object, key, isGone: false) }
         let before = pod.object == nil ? nil : pod.wire
         let isNewOrGone = pod.object == nil || object == nil
+        if !pod.knownNotices.isEmpty, pod.object?.uid != object?.uid { pod.knownNotices = [] }
         pod.object = object
         pod.readFindings = []
         pod.wire = object.flatMap { $0.read(Pod.self, into: &pod.readFindings) }
@@ -401,7 +407,9 @@ public final class IncrementalImporter {
                 }
                 pod.state = imported.state
                 pod.causeOfJob = imported.state.stopCost.sharedCause
+                pod.hasOwnRefusal = imported.state.refusesDisruption
                 let claim = conventions.claim(of: wire)
+                found += self.reviewUnreadParts(of: pod, isGangMember: claim != nil)
                 pod.peerAnswer = claim == nil ? nil : PeerAnswer(of: wire, self.objects)
                 pod.isLateMember =
                     pod.object == nil && pod.request == nil && claim != nil && conventions.isCreatedAfterLeader(wire)

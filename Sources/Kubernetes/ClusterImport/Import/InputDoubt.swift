@@ -7,6 +7,8 @@ public struct InputDoubt: Hashable, Sendable {
         case unreadableInput = "UnreadableInput"
         /// Some settings in `berth.yaml` could not be used.
         case unusedSettings = "UnusedSettings"
+        /// A workload or NodePool has a field that Berth does not know.
+        case unknownField = "UnknownField"
         /// Nodes with the same name and different UIDs.
         case severalClusters = "SeveralClusters"
         /// Exports of one cluster that were written at different times.
@@ -41,8 +43,6 @@ public struct InputDoubt: Hashable, Sendable {
         case matchingGuarantees = "MatchingGuarantees"
         /// Pods declare a part of a GPU, but nothing will give them the card.
         case unservedShares = "UnservedShares"
-        /// Never reported, because a launch of SkyPilot is a gang. The case stays for code that names it.
-        case partialLaunch = "PartialLaunch"
         /// Pods that Berth binds itself wait, and cannot use the cards that HAMi shares.
         case cardsOfAgent = "CardsOfAgent"
         /// Nodes are bought from pools that Berth derived from the cluster's objects.

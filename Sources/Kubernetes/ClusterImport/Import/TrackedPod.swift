@@ -16,6 +16,8 @@ final class TrackedPod {
     var state: PodState?
     /// What a stop together with the other pods of its Job costs, if that is more than its own. A gang's cause replaces it.
     var causeOfJob: StopCost.Cause?
+    /// Whether the pod refuses disruption by its own marks.
+    var hasOwnRefusal: Bool = false
     var gang: TrackedGang?
     var peerAnswer: PeerAnswer?
     /// See `ClusterChanges.Pod.isLateMember`.
@@ -32,6 +34,8 @@ final class TrackedPod {
     var countedLaunch: PodGroupKey?
     /// Whether the pod is included in its namespace's pod count.
     var isCounted = false
+    /// The hashes of the notices that this pod has had.
+    var knownNotices: [Int] = []
     var isStale = false
     /// Whether the pod has changes that were not reported in a `ClusterChanges` yet.
     var isChanged = false
@@ -55,6 +59,8 @@ final class TrackedGang {
     var nodeCountsByDomain: [ObjectKey: Int] = [:]
     /// Nil if the members are not a gang.
     var key: PodGroupKey?
+    /// Nil unless pods wait for members that Berth has only inferred.
+    var wait: MemberWaits.Wait?
     /// The groups as last reported.
     var groups: [PodGroup] = []
     var dependencies: [Dependency] = []

@@ -24,6 +24,7 @@ struct OwnedPod {
     }
 
     var cause: StopCost.Cause {
+        if let cause = self.inExhaustedGroup { return cause }
         let version = self.owner.apiVersion
         let group = version.utf8.firstIndex(of: UInt8(ascii: "/")).map { version[..<$0] } ?? ""
         return Self.rules[self.owner.kind[...]]?.first { $0.group == group || version.isEmpty }?.rule(self)

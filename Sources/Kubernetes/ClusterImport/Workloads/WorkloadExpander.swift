@@ -74,7 +74,13 @@ struct WorkloadExpander {
 
     /// Whether the controller of this workload is in the input, and its rule plans this workload's pods.
     private func isPlannedByController(_ workload: WorkloadObject) -> Bool {
-        guard let controller = workload.controller, self.workloads.contains(controller) else { return false }
+        // The workers' StatefulSet belongs to a leader pod.
+        let set: WorkloadID? = workload.object.label(LeaderWorkerSetKeys.name).map {
+            WorkloadID(namespace: workload.namespace, kind: ObjectKind.leaderWorkerSet.name, name: $0)
+        }
+        guard let controller = workload.controller?.kind == "Pod" ? set : workload.controller,
+            self.workloads.contains(controller)
+        else { return false }
         let kinds = WorkloadObject.kindsByName[controller.kind] ?? []
         return kinds.contains { $0.workload?.plansPodsOf.contains(workload.kind) ?? false }
     }

@@ -167,12 +167,14 @@ final class WorkloadExpansion {
     /// The `minReplicas` of each HorizontalPodAutoscaler, by the workload that it scales.
     static func minimums(_ objects: [ManifestObject]) -> [WorkloadID: Int] {
         var minimums: [WorkloadID: Int] = [:]
+        // The importer has reported these.
+        var findings: [Finding] = []
         for object in objects where ObjectKind.of(object) == .autoscaler {
-            let (spec, target) = (object.value["spec"], object.value["spec"]?["scaleTargetRef"])
+            let target: JSONValue? = object.value["spec"]?["scaleTargetRef"]
             guard let kind = target?["kind"]?.string, let name = target?["name"]?.string else { continue }
             let namespace = object.key.namespace.nonEmpty ?? "default"
             minimums[WorkloadID(namespace: namespace, kind: kind, name: name)] =
-                spec?["minReplicas"]?.countValue ?? 1
+                object.read(Autoscaler.self, into: &findings)?.minReplicas
         }
         return minimums
     }

@@ -1,6 +1,6 @@
 import KubernetesAPI
 
-/// What a workload says about the gangs of its pods. Pods depend on this and not on the object, whose status changes with
+/// What a workload says about its pods and their gangs. Pods depend on this and not on the object, whose status changes with
 /// every pod.
 struct WorkloadTraits: Equatable {
     private(set) var annotations: [String: String] = [:]
@@ -10,6 +10,10 @@ struct WorkloadTraits: Equatable {
     let resumesJobs: Bool
     /// See `JobSet.sharedGangs`.
     let sharedGangs: [String: JobSet.SharedGang]
+    let groupRestarts: GroupRestarts?
+    /// What Berth does not understand in the workload.
+    let unread: [UnreadPart]
+    let controller: WorkloadID?
 
     init(_ entry: ObjectDirectory.Entry, of kind: ObjectKind) {
         self.runsTasks =
@@ -17,6 +21,9 @@ struct WorkloadTraits: Equatable {
         let set: JobSet? = kind == .jobSet ? entry.read(JobSet.self) : nil
         self.sharedGangs = set?.sharedGangs ?? [:]
         self.resumesJobs = set.map { !$0.isSuspended && !$0.isFinished } ?? false
+        self.groupRestarts =
+            kind == .leaderWorkerSet ? entry.read(LeaderWorkerSet.self).flatMap(GroupRestarts.init) : nil
+        (self.unread, self.controller) = (UnreadPart.all(in: entry.object), entry.object.controller)
         guard let written = entry.object.value["metadata"]?["annotations"] else { return }
         for (key, value) in written.members { self.annotations[key] = value.string ?? self.annotations[key] }
     }

@@ -1,4 +1,4 @@
-/// The fields that Kubernetes knows in workloads and related objects.
+/// The fields that Berth knows in workloads and related objects.
 struct KnownFields: Sendable {
     /// For each field, the name of its type; nil for types without fields and for maps with keys chosen by users.
     typealias Fields = [String: String?]
@@ -6,7 +6,7 @@ struct KnownFields: Sendable {
     private let types: [String: Fields]
 
     /// Parsed on first use.
-    static let all = KnownFields(reading: Self.table)
+    static let all = KnownFields(reading: [Self.table, Self.newerTable, Self.neighboursTable].joined(separator: "\n"))
 
     private init(reading table: String) {
         var types: [String: Fields] = [:]

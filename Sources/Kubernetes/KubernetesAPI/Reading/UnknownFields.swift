@@ -31,7 +31,7 @@ enum UnknownFields {
 
     /// Unknown fields that are not reported, because they are often left over from an exported object. `workloadRef` is
     /// a pod field in Kubernetes 1.35 only.
-    private static let passedOver: Set<String> = ["status", "managedFields", "workloadRef"]
+    static let passedOver: Set<String> = ["status", "managedFields", "workloadRef"]
 
     /// The maximum depth at which any kind has its pod template.
     private static let maximumDepth = 8

@@ -32,6 +32,22 @@ public struct JobSet: Hashable, Sendable, ObjectReadable {
         }
     }
 
+    /// A PodGroup that `spec.scheduling` asks for.
+    package struct Scheduling: Hashable, Sendable {
+        /// The names of the replicated Jobs; empty for all.
+        package let jobs: [String]
+        /// Whether each Job has a group of its own.
+        package let isForEachJob: Bool
+        package let rules: GroupScheduling
+
+        fileprivate init(reading fields: ObjectReader) {
+            self.jobs = fields.strings("targetReplicatedJobs")
+            self.isForEachJob = fields.has("job")
+            self.rules = GroupScheduling(ofJobs: fields.object("job") ?? fields)
+        }
+    }
+
+    package let scheduling: [Scheduling]
     public var metadata: ObjectMeta
     public var replicatedJobs: [ReplicatedJob]
     public var isSuspended: Bool
@@ -47,10 +63,13 @@ public struct JobSet: Hashable, Sendable, ObjectReadable {
         guard let metadata = fields.namedMetadata(), let spec = fields.requiredObject("spec") else { return nil }
         self.metadata = metadata
         self.replicatedJobs = spec.objects("replicatedJobs", as: ReplicatedJob.self)
+        let scheduling: ObjectReader? = spec.object("scheduling")
+        let ofJobs: [ObjectReader] = scheduling?.objects("replicatedJobs") ?? []
+        self.scheduling = (ofJobs.isEmpty ? [scheduling].compactMap(\.self) : ofJobs).map(Scheduling.init)
         Self.checkDependencies(in: spec)
         self.startsInOrder = spec.value["startupPolicy"]?["startupPolicyOrder"]?.string == "InOrder"
         self.isSuspended = spec.boolean("suspend") ?? false
-        self.isFinished = fields.hasTrueCondition(["Completed", "Failed"])
+        self.isFinished = fields.hasTrueCondition(["Completed", "Complete", "Failed"])
         self.failurePolicy = spec.object("failurePolicy", as: JobSetFailurePolicy.self)
         let status = fields.object("status")
         self.restartCount = status?.count("restartsCountTowardsMax") ?? status?.count("restarts") ?? 0

@@ -32,7 +32,7 @@ public struct KubernetesPodGroup: Hashable, Sendable, ObjectReadable {
 
 /// How a group of pods is scheduled: the fields that a PodGroup's `spec` and a workload's `spec.scheduling` share.
 package struct GroupScheduling: Hashable, Sendable {
-    package let policy: GangPolicy
+    package private(set) var policy: GangPolicy
     /// Label keys in `schedulingConstraints.topology`.
     package let topologyKeys: [String]
     package let isEvictedWhole: Bool
@@ -44,6 +44,12 @@ package struct GroupScheduling: Hashable, Sendable {
         // Kubernetes 1.36 writes the mode as a word.
         let mode = fields?.field("disruptionMode")
         self.isEvictedWhole = mode?.string == "PodGroup" || mode?["all"]?.isObject == true
+    }
+
+    /// For a JobSet, whose default is a gang, and whose minimum counts Jobs. All its pods are taken to be needed.
+    init(ofJobs fields: ObjectReader) {
+        self.init(reading: fields)
+        self.policy = fields.object("schedulingPolicy")?.has("basic") == true ? .basic : .gang(minCount: nil)
     }
 }
 

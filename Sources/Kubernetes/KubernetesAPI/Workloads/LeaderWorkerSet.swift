@@ -1,5 +1,5 @@
 /// `leaderworkerset.x-k8s.io/v1` `LeaderWorkerSet`: replicated groups of a leader and its workers.
-public struct LeaderWorkerSet: Hashable, Sendable, ObjectReadable {
+public struct LeaderWorkerSet: Sendable, ObjectReadable {
     public var metadata: ObjectMeta
     /// The number of groups; 1 by default.
     public var replicas: Int
@@ -14,6 +14,12 @@ public struct LeaderWorkerSet: Hashable, Sendable, ObjectReadable {
     public var excludesLeader: Bool
     /// Whether the workers are created only when their leader is ready.
     package var awaitsReadyLeader: Bool
+    /// Whether a group is known by a random key, and not by an ordinal.
+    package let hasHashedGroups: Bool
+    /// The label keys of the exclusive domains in `placementPolicy`.
+    package let exclusiveTopology: (group: String?, subgroup: String?)
+    /// How often a group is created again after the loss of a worker. Nil: any number of times.
+    package let restartLimit: Int?
 
     public init?(reading fields: ObjectReader) {
         guard let metadata = fields.namedMetadata(), let spec = fields.requiredObject("spec"),
@@ -36,5 +42,13 @@ public struct LeaderWorkerSet: Hashable, Sendable, ObjectReadable {
         self.subgroupSize = subgroupSize.flatMap { $0 > 0 ? $0 : nil }
         self.excludesLeader = excludesLeader && self.subgroupSize != nil
         self.awaitsReadyLeader = spec.value["startupPolicy"]?.string == "LeaderReady"
+        self.hasHashedGroups = spec.string("groupIdentity") == "Hash"
+        let placement: ObjectReader? = spec.object("placementPolicy")
+        func topology(of policy: ObjectReader?) -> String? {
+            policy?.string("type") == "ExclusiveTopology" ? policy?.string("topology") : nil
+        }
+        self.exclusiveTopology = (topology(of: placement), topology(of: placement?.object("subGroup")))
+        let restartsGroups: Bool = self.size > 1 && !["None", "Default"].contains(group.string("restartPolicy"))
+        self.restartLimit = restartsGroups ? group.count("maxGroupRestarts") : nil
     }
 }

@@ -4,6 +4,8 @@ public struct ReplicaWorkload: Hashable, Sendable, ObjectReadable {
     /// 1 by default.
     public var replicas: Int
     public var template: PodTemplateSpec
+    /// `spec.scheduling`, since Kubernetes 1.38.
+    package let scheduling: GroupScheduling?
 
     public init?(reading fields: ObjectReader) {
         guard let metadata = fields.namedMetadata(), let spec = fields.requiredObject("spec") else { return nil }
@@ -15,6 +17,7 @@ public struct ReplicaWorkload: Hashable, Sendable, ObjectReadable {
         self.metadata = metadata
         self.replicas = replicas ?? 1
         self.template = template
+        self.scheduling = spec.object("scheduling").map(GroupScheduling.init(reading:))
     }
 }
 

@@ -1,3 +1,4 @@
+import KubernetesAPI
 import SchedulingModel
 
 /// A node group of EKS, AKS, GKE or Karpenter, found by the label that its nodes carry.
@@ -71,6 +72,20 @@ struct FoundNodeGroup {
                 return pool
             }
         }
+    }
+
+    /// See `FoundPool.omittedNodeGroups`.
+    static func slicedGroups(among objects: [ManifestObject]) -> [String] {
+        let sliced: [FoundNode] = objects.filter { node in
+            let amounts: JSONValue? = node.value["status"]?["capacity"] ?? node.value["status"]?["allocatable"]
+            return amounts?.members.contains { $0.key.hasPrefix("nvidia.com/mig-") && $0.value.string != "0" } == true
+        }.map(FoundNode.init).filter { $0.machine == nil }
+        let titles: [String] = sliced.compactMap { node in
+            [Platform.eks, .aks, .gke].lazy.compactMap { platform in
+                node.labels[platform.label].map { "\(platform.title) \($0)" }
+            }.first
+        }
+        return Set(titles).sorted().map { "\($0): its nodes offer only MIG slices, which Berth cannot predict" }
     }
 
     private static func pool(

@@ -60,8 +60,19 @@ public struct FoundPool: Hashable, Sendable {
         return pools
     }
 
-    /// The NodePools that seem to be for accelerators but cannot be bought from, each with its reason, as sorted text.
+    /// The NodePools and node groups that have accelerators but cannot be bought from, each with its reason.
     package static func omissions(in objects: [ManifestObject], _ configuration: BerthConfiguration) -> [String] {
+        self.omittedNodePools(in: objects, configuration) + self.omittedNodeGroups(in: objects)
+    }
+
+    /// The node groups that offer only MIG slices. Their machine type says nothing about the slices of a new node.
+    package static func omittedNodeGroups(in objects: [ManifestObject]) -> [String] {
+        FoundNodeGroup.slicedGroups(among: objects.filter { $0.kind == "Node" })
+    }
+
+    /// The NodePools that seem to be for accelerators but cannot be bought from, as sorted text.
+    package static func omittedNodePools(in objects: [ManifestObject], _ configuration: BerthConfiguration) -> [String]
+    {
         let karpenter = objects.filter(Self.isNodePool)
         guard !karpenter.isEmpty else { return [] }
         let cluster = FoundObjects(objects, catalog: configuration.catalog)

@@ -25,7 +25,8 @@ extension Integration {
 
 extension ObjectKind {
     static let autoscaler = ObjectKind(
-        "HorizontalPodAutoscaler.autoscaling", plural: "horizontalpodautoscalers", isWatched: false)
+        "HorizontalPodAutoscaler.autoscaling", plural: "horizontalpodautoscalers", isWatched: false,
+        readAs: Autoscaler.self)
     static let replicationController = ObjectKind(
         "ReplicationController", plural: "replicationcontrollers", isWatched: false,
         workload: WorkloadRule(order: 2, scaleField: "replicas", change: { $0.ofReplicaSet }) {
@@ -50,6 +51,13 @@ extension ObjectKind {
             $0.expandStatefulSet($1)
         })
     static let daemonSet = ObjectKind("DaemonSet.apps", plural: "daemonsets")
+}
+
+/// A HorizontalPodAutoscaler.
+struct Autoscaler: ObjectReadable {
+    let minReplicas: Int
+
+    init?(reading fields: ObjectReader) { self.minReplicas = fields.object("spec")?.count("minReplicas") ?? 1 }
 }
 
 extension JSONValue {

@@ -42,10 +42,16 @@ extension WorkloadExpander {
             ($0.metadata.creationSeconds ?? 0, $0.metadata.name) < ($1.metadata.creationSeconds ?? 0, $1.metadata.name)
         }
         let hash = newest?.metadata.labels[AppsKeys.templateHash] ?? "\(workload.name.prefix(40))-new"
+        var template: PodTemplateSpec = set.template
+        if let group = newest?.spec.schedulingGroupName {
+            template.spec.schedulingGroupName = group
+        } else if let scheduling = set.scheduling {
+            template.join(scheduling, named: workload.name)
+        }
         var next = 0
         for _ in 0..<missing {
             let name = self.freeName(workload.name, in: workload.namespace, next: &next)
-            var pod = set.template.pod(named: name, ownedBy: owner, of: set.metadata)
+            var pod = template.pod(named: name, ownedBy: owner, of: set.metadata)
             if workload.kind == .deployment { pod.setLabels([AppsKeys.templateHash: hash]) }
             self.add(pod)
         }

@@ -70,6 +70,10 @@ extension JobSet {
             spec.template.spec.tolerations.append(
                 PodSpec.Toleration(key: JobSetKeys.noSchedule, effect: .noSchedule))
         }
+        if let group = self.scheduling.first(where: { $0.jobs.isEmpty || $0.jobs.contains(replicated.name) }) {
+            let shared: String = ([self.metadata.name] + group.jobs.prefix(1)).joined(separator: "-")
+            spec.template.join(group.rules, named: group.isForEachJob ? metadata.name : shared)
+        }
         StopCostReader.inherit(from: replicated.template.metadata, into: &spec.template)
         metadata.creationSeconds = self.metadata.creationSeconds
         return Job(metadata: metadata, spec: spec)

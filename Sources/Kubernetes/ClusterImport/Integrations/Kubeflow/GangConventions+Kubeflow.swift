@@ -24,7 +24,7 @@ extension GangConventions {
             let workers = job.replicas.first { $0.role == "worker" }?.count ?? 0
             minimum = (size - workers).addingSaturated(elasticMinimum)
         }
-        return GangDeclaration(minMember: max(1, minimum), desiredMembers: size)
+        return GangDeclaration(minMember: max(1, minimum), desiredMembers: size, isStated: job.minAvailable != nil)
     }
 
     private func trainingJob(named key: PodGroupKey, operatorName: String) -> TrainingJob? {

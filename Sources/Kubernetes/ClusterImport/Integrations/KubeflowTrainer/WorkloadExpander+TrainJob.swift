@@ -83,6 +83,10 @@ private struct TrainJob: ObjectReadable {
         } else if step != "trainer" {
             return job
         }
+        // From Trainer 2.4, the nodes are divided among the replicas. Only earlier releases accept a remainder.
+        if let replicas = job["replicas"]?.countValue, replicas > 0, count.isMultiple(of: replicas) {
+            count /= replicas
+        }
         for field in ["parallelism", "completions"] { job[path: ["template", "spec", field]] = JSONTree(count: count) }
         guard let resources = self.spec[path: ["trainer", "resourcesPerNode"]] else { return job }
         let containers = Self.podTemplate + ["spec", "containers"]

@@ -127,3 +127,14 @@ extension ObjectDirectory {
                 "\(wanted.priority), as in PodGroup \(name): kube-scheduler refuses a group whose pods differ from it")
     }
 }
+
+extension PodTemplateSpec {
+    /// Makes planned pods a gang, in place of the PodGroup that the controller will create from `spec.scheduling`.
+    mutating func join(_ scheduling: GroupScheduling, named name: String) {
+        guard scheduling.policy != .basic || !scheduling.topologyKeys.isEmpty else { return }
+        var own: [String: String] = [BerthKeys.podGroup: name, BerthKeys.minMember: "1"]
+        if case .gang(let count) = scheduling.policy { own[BerthKeys.minMember] = count.map(String.init) }
+        own[BerthKeys.topologyRequired] = scheduling.topologyKeys.joined(separator: ",").nonEmpty
+        self.metadata.annotations.merge(own) { written, _ in written }
+    }
+}

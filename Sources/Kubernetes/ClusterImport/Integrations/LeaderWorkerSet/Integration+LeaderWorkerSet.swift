@@ -32,7 +32,8 @@ extension ObjectKind {
     static let leaderWorkerSet = ObjectKind(
         "LeaderWorkerSet.leaderworkerset.x-k8s.io", plural: "leaderworkersets",
         workload: WorkloadRule(
-            order: 5, scaleField: "replicas", podLabel: LeaderWorkerSetKeys.name, plansPodsOf: [.statefulSet],
+            order: 5, scaleField: "replicas", podLabel: LeaderWorkerSetKeys.name,
+            plansPodsOf: [.statefulSet, .deployment],
             change: { $0.ofLeaderWorkerSet }
         ) { $0.expandLeaderWorkerSet($1) })
 }
@@ -49,4 +50,8 @@ enum LeaderWorkerSetKeys {
     static let leaderName = "leaderworkerset.sigs.k8s.io/leader-name"
     static let exclusiveTopology = "leaderworkerset.sigs.k8s.io/exclusive-topology"
     static let subgroupExclusiveTopology = "leaderworkerset.sigs.k8s.io/subgroup-exclusive-topology"
+    static let restartCounts = "leaderworkerset.sigs.k8s.io/group-restart-counts"
+    static let freeze = "leaderworkerset.sigs.k8s.io/freeze"
+    /// Only on planned pods, whose set may not exist yet. No real annotation has a parenthesis.
+    static let noRestarts = "(no restarts)"
 }

@@ -4,9 +4,7 @@ import SchedulingModel
 extension WorkloadChange {
     /// A LeaderWorkerSet removes and replaces whole groups, starting with the highest index.
     var ofLeaderWorkerSet: ChangeEffect {
-        let groups = Dictionary(grouping: self.pods) {
-            $0.label(LeaderWorkerSetKeys.groupIndex).flatMap(Int.init(index:)) ?? 0
-        }
+        let groups: [(key: Int, value: [ManifestObject])] = self.groupsByIndex
         guard let replicas = self.replicas(running: groups.count) else { return ChangeEffect() }
         let partition = self.spec?[path: Rollout.leaderWorkerSetStrategy + ["partition"]]?.countValue ?? 0
         let keepsTemplate = self.keeps("leaderWorkerTemplate")
@@ -21,6 +19,18 @@ extension WorkloadChange {
         }
         effect.rollout = Rollout(ofLeaderWorkerSet: self.workload, replicas: replicas)
         return effect
+    }
+
+    /// Hashed groups have no ordinals. Of these, the ones without a node go first.
+    private var groupsByIndex: [(key: Int, value: [ManifestObject])] {
+        let groups = Dictionary(grouping: self.pods) { $0.label(LeaderWorkerSetKeys.groupIndex) ?? "" }
+        guard self.spec?["groupIdentity"]?.string == "Hash" else {
+            return groups.map { (Int(index: $0.key) ?? 0, $0.value) }
+        }
+        func order(_ group: (key: String, value: [ManifestObject])) -> (Int, String) {
+            (group.value.allSatisfy(\.hasNode) ? 0 : 1, group.key)
+        }
+        return groups.sorted { order($0) < order($1) }.enumerated().map { ($0, $1.value) }
     }
 
     private func isUpToDate(member pod: ManifestObject) -> Bool {
