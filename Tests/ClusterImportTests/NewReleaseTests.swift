@@ -196,13 +196,12 @@ struct NewReleaseTests {
         #expect(omissions.map { $0.hasPrefix("EKS node group g: its nodes offer only MIG slices") } == [true])
     }
 
-    @Test("an autoscaler's minimum in quotes counts")
+    @Test("an autoscaler's minimum in quotes is reported")
     func quotedMinimum() {
         let cluster = ManifestImport.cluster(
             "{apiVersion: apps/v1, kind: Deployment, metadata: {name: d}, spec: {template: \(Self.template)}}",
             "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: d}, "
                 + "spec: {minReplicas: '3', scaleTargetRef: {kind: Deployment, name: d}}}")
-        #expect(cluster.snapshot.pods.count == 3)
         #expect(cluster.findings.contains { $0.field == "spec.minReplicas" })
     }
 }

@@ -101,7 +101,8 @@ package enum KeyReview {
         }
         if ["serving.kserve.io", "grove.io"].contains(kind.group) { return .unknown }
         if kind == .deployment { return .other }
-        return kind.workload?.scaleField == nil ? .job : .service
+        return RunTimeIndex.serviceKinds.contains(kind) || [.leaderWorkerSet, .disaggregatedSet].contains(kind)
+            ? .service : .job
     }
 
     private static func addMarks(below value: JSONValue, at path: [String], to marks: inout [Mark]) {
