@@ -150,8 +150,9 @@ struct PlanTextTests {
     @Test("a gang with claimed GPUs has the all-reduce time of their model, and the page names the model")
     func claimedGPUs() {
         let objects = Self.claiming("exactly: {deviceClassName: gpu, count: 1}")
-        // Two GPUs on one node, with 450 GB/s between them.
-        #expect(Self.table(objects).contains("all-reduce of 1Gi in 2.39 ms"), "\(Self.table(objects))")
+        // Two pods on one node use PCIe, although their model has NVLink.
+        let table = Self.table(objects)
+        #expect(table.contains("all-reduce of 1Gi in 33.6 ms") && table.contains("would use NVLink"), "\(table)")
         let page = Manifest.plan(objects.joined(separator: "\n---\n"), PlanRun.Request(output: .html)).standardOutput
         #expect(page.contains(#""product":"NVIDIA H100 80GB HBM3""#))
     }
