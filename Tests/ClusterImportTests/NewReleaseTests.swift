@@ -186,6 +186,20 @@ struct NewReleaseTests {
         #expect(pools.map { $0.settings.labels["nvidia.com/gpu.present"] } == labels)
     }
 
+    @Test("a Cluster API group has the taints of its template")
+    func machineTaints() {
+        let capacity = ["cpu: '8'", "memory: 64Gi", "gpu-count: '1'"].map {
+            "capacity.cluster-autoscaler.kubernetes.io/\($0)"
+        }
+        let group = """
+            {apiVersion: cluster.x-k8s.io/v1beta2, kind: MachineDeployment, metadata: {name: g, namespace: ml,
+              annotations: {\(capacity.joined(separator: ", "))}},
+              spec: {template: {spec: {taints: [{key: team, value: a, effect: NoSchedule}]}}}}
+            """
+        let pools = FoundPool.all(in: ManifestReader.read(group, file: "test").objects)
+        #expect(pools.map(\.settings.taints) == [[Taint(key: "team", value: "a", effect: .noSchedule)]])
+    }
+
     @Test("a node group with only MIG slices is named")
     func slicedGroup() {
         let node = """

@@ -55,6 +55,25 @@ struct OtherAutoscalerTests {
         }
     }
 
+    @Test("a placeholder has the priority of its pod")
+    func placeholderPriority() async throws {
+        let cluster = Cluster()
+        try await cluster.client.create(
+            ["metadata": ["name": "cluster-autoscaler-status"]],
+            in: ResourcePath(apiVersion: "v1", plural: "configmaps", namespace: "kube-system"))
+        try await cluster.client.create(
+            ["metadata": ["name": "usual"], "value": 0],
+            in: ResourcePath(apiVersion: "scheduling.k8s.io/v1", plural: "priorityclasses"))
+        try await cluster.addGroup("g", minMember: 2)
+        for name in ["a", "b"] { try await cluster.addPod(name, group: "g", gated: true) }
+        try await cluster.withController(cluster.controller()) {
+            try await eventually("both name the class") {
+                try await cluster.client.list(.pods, ListSelection(labelSelector: "berth.dev/placeholder")).objects
+                    .map { $0.value["spec"]?["priorityClassName"]?.string } == ["usual", "usual"]
+            }
+        }
+    }
+
     @Test("a gang's placeholders outlast a restart, and go with its start or its deletion", arguments: [true, false])
     func placeholders(starts: Bool) async throws {
         let cluster = Cluster()
