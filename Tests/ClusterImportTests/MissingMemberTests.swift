@@ -70,6 +70,16 @@ struct MissingMemberTests {
         #expect(self.minimum(at: 9400) == 2)
     }
 
+    @Test(
+        "a quota also refuses members by the defaults that their siblings have got, or by their Jobs",
+        arguments: ["requests.cpu", "count/jobs.batch"])
+    func otherQuotas(resource: String) {
+        let member = Self.member(0).replacing("limits: {", with: "limits: {cpu: 1, ")
+        let quota = Self.quota(2).replacing("requests.nvidia.com/gpu", with: resource)
+        #expect(self.minimum(at: 1, Self.job, member, quota: quota) == 4)
+        #expect(self.minimum(at: 9000) == 4)
+    }
+
     @Test("an old gang that loses a waiting member gets five minutes for its successor")
     func lostMember() {
         #expect(self.minimum(at: 1, Self.job, Self.member(0), Self.member(1), Self.member(2), Self.member(3)) == 4)

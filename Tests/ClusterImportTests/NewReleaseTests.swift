@@ -88,6 +88,13 @@ struct NewReleaseTests {
         #expect(!world.findings.contains { $0.severity == .error })
     }
 
+    @Test("planned pods get the topology that their Job's template states")
+    func inheritedTopology() {
+        let metadata = "metadata: {annotations: {berth.dev/topology-required: rack}}"
+        let world = GangWorld(Self.jobSet("").replacing("replicas: 2, template: {", with: "template: {\(metadata), "))
+        #expect(world.lines.map { $0.contains("rack required") } == [true])
+    }
+
     @Test("a JobSet with the condition Complete has no pods")
     func complete() {
         #expect(GangWorld(Self.jobSet("", status: "conditions: [{type: Complete, status: 'True'}]")).pods.isEmpty)

@@ -42,7 +42,7 @@ extension IncrementalImporter {
         }
         let namespaces: Set<String> = Set((quotas + removed).map(\.planNamespace))
         for (identity, gang) in self.waits.gangs
-        where gang.wait?.endSeconds ?? .max <= now || namespaces.contains(identity.namespace) {
+        where gang.wait?.endSeconds ?? .max <= now || gang.hasDemand && namespaces.contains(identity.namespace) {
             self.markStale(gang)
         }
     }
@@ -59,12 +59,17 @@ extension IncrementalImporter {
         var present: GangNode = whole
         guard present.keepOnly({ !keys.contains($0.key) }), !present.isFinished else { return }
         let lackingCount: Int = max(1, missing.count, whole.podMinimum - present.podMinimum)
-        let models: [Pod] = (missing.isEmpty ? Array(pending.suffix(1)) : missing).compactMap(\.wire)
-        guard !self.quotasRefuse(lackingCount, like: models) else {
+        let quotas: [ResourceQuota] = Array(self.waits.quotas[gang.identity.namespace, default: [:]].values)
+        // An existing member shows the defaults that admission adds to the template.
+        let models: [[Pod]] = [missing.compactMap(\.wire), pending.suffix(1).compactMap(\.wire)]
+        guard !quotas.contains(where: \.hasUsedUpObjects),
+            !models.contains(where: { quotas.refuse(lackingCount, like: $0) })
+        else {
             return gang.wait = MemberWaits.Wait(sinceSeconds: nil, isOver: false)
         }
         let newest: Int64? = gang.members.compactMap { $0.object == nil ? nil : $0.state?.creationSeconds }.max()
-        let since: Int64 = max(newest ?? 0, before?.sinceSeconds ?? (self.waits.isFirst ? 0 : now))
+        // A quota may have refused the members until just now.
+        let since: Int64 = max(newest ?? 0, before?.sinceSeconds ?? (self.waits.isFirst && quotas.isEmpty ? 0 : now))
         let isOver: Bool = now - since >= MemberWaits.patienceSeconds
         gang.wait = MemberWaits.Wait(sinceSeconds: since, isOver: isOver)
         guard isOver else { return }
@@ -74,15 +79,26 @@ extension IncrementalImporter {
             + "\(MemberWaits.patienceSeconds / 60) minutes, so it places the pods that exist. To make them wait, set \(BerthKeys.minMember)"
         for pod in pending { self.tell(pod, reason: "MembersNotCreated", note) }
     }
+}
 
-    /// Whether the namespace's quotas leave no room for this many pods. The last model stands for all further ones.
-    private func quotasRefuse(_ count: Int, like models: [Pod]) -> Bool {
-        guard let last = models.last, let quotas = self.waits.quotas[last.metadata.planNamespace], !quotas.isEmpty
-        else { return false }
-        var review = QuotaReview(Array(quotas.values), existing: [])
+extension [ResourceQuota] {
+    /// Whether the quotas leave no room for this many pods. The last model stands for all further ones.
+    fileprivate func refuse(_ count: Int, like models: [Pod]) -> Bool {
+        guard !self.isEmpty, !models.isEmpty else { return false }
+        var review = QuotaReview(self, existing: [])
         // The controller does not know the defaults of LimitRanges.
         review.requiresAmounts = false
-        return (0..<min(count, 1000)).contains { review.admit(models[min($0, models.count - 1)]) != nil }
+        return (0..<Swift.min(count, 1000)).contains { review.admit(models[Swift.min($0, models.count - 1)]) != nil }
+    }
+}
+
+extension ResourceQuota {
+    /// Whether a limit is reached on other objects that a workload may need for further members.
+    fileprivate var hasUsedUpObjects: Bool {
+        let kinds: [String] = ["jobs.batch", "statefulsets.apps", "persistentvolumeclaims", "requests.storage"]
+        return self.hard.contains { name, most in
+            !most.isZero && kinds.contains(where: name.hasSuffix) && self.used[name].map { !($0 < most) } == true
+        }
     }
 }
 

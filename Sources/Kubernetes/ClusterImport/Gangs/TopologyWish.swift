@@ -130,6 +130,16 @@ extension GangConventions {
     }
 }
 
+extension PodTemplateSpec {
+    /// Gives planned pods the topology that their future controller will state, unless they state their own.
+    mutating func inheritTopology(from owner: ObjectMeta) {
+        let levels: [String] = [BerthKeys.topologyRequired, BerthKeys.topologyPreferred]
+        for key in (TopologyWish(self.metadata.annotations).isEmpty ? levels : []) + [BerthKeys.topologyWait] {
+            self.metadata.annotations[key] = self.metadata.annotations[key] ?? owner.annotations[key]
+        }
+    }
+}
+
 extension Topology {
     /// The topology level with this label key, else the level with this name.
     func axis(ofLabelOrLevel text: String) -> TopologyAxis {

@@ -31,10 +31,10 @@ package enum KeyReview {
     /// The keys that users write. `isLabel` is nil if a label and an annotation both work.
     private static let rules: [String: (places: Set<Place>, isLabel: Bool?)] = {
         var rules: [String: (places: Set<Place>, isLabel: Bool?)] = [
-            BerthKeys.podGroup: ([.pod], nil), "berth.dev/drifted": ([.node], true),
-            "berth.dev/drain": ([.node], false),
+            BerthKeys.podGroup: ([.pod], nil), "berth.dev/drain": ([.node], false),
             "berth.dev/placement": ([], nil), "berth.dev/fault": ([], nil),
         ]
+        for name in ["drifted", "pool", "launch"] { rules[KeyReview.prefix + name] = ([.node], true) }
         for name in [
             "min-member", "group-size", "spare-nodes", "gpu-memory-mib", "gpu-fraction", "gpu-sharing", "finish-by",
             "may-be-stopped", "on-interruption", "interruption",
@@ -51,11 +51,9 @@ package enum KeyReview {
     /// The keys that Berth writes on such objects.
     private static let written: Set<String> = Set(
         [
-            "pinned-node", "lost-member", "pinned-cards", "allowed-cards", "follows-move", "deletion-cost",
-            "borrowed-until",
-            "provisioning-request", "devices", "nominated-at", "suspended", "checkpoint-by", "pool", "launch",
-            "placeholder",
-            "placeholder-zone", "placeholder-host", "placeholder-for", "owns-disruption", "capacity-type", "queued-as",
+            "pinned-node", "lost-member", "pinned-cards", "allowed-cards", "follows-move", "deletion-cost", "devices",
+            "borrowed-until", "provisioning-request", "nominated-at", "suspended", "checkpoint-by", "owns-disruption",
+            "placeholder", "placeholder-zone", "placeholder-host", "placeholder-for", "queued-as",
         ].map { KeyReview.prefix + $0 })
 
     private static let prefix: String = "berth.dev/"
@@ -95,12 +93,11 @@ package enum KeyReview {
     private static func place(of object: ManifestObject, _ kind: ObjectKind) -> Place? {
         if kind == .pod || kind == .node { return kind == .pod ? .pod : .node }
         if kind.name == "PodGroup" { return object.value["metadata"]?["ownerReferences"] == nil ? .podGroup : nil }
-        if [.namespace, .deployment, .cronJob].contains(kind), object.controller == nil { return .other }
+        if kind == .namespace || kind == .cronJob { return .other }
         guard kind.workload != nil, object.controller.flatMap({ WorkloadObject.kindsByName[$0.kind] }) == nil else {
             return nil
         }
         if ["serving.kserve.io", "grove.io"].contains(kind.group) { return .unknown }
-        if kind == .deployment { return .other }
         return RunTimeIndex.serviceKinds.contains(kind) || [.leaderWorkerSet, .disaggregatedSet].contains(kind)
             ? .service : .job
     }

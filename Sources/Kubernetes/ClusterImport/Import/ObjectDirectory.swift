@@ -38,6 +38,7 @@ final class ObjectDirectory {
     private var ungatedLaunchersByJob: [PodGroupKey: Set<String>] = [:]
     private var cardsByNode: [String: [RegisteredDevice]] = [:]
     private var cordonedCardsByNode: [String: [RegisteredDevice]] = [:]
+    private var slicesByListAttribute: [String: Set<String>] = [:]
     private var knownOffers = DeviceOffers.Summary()
     /// The kinds that were listed from a running cluster; nil for files.
     private(set) var listedKinds: Set<ObjectKind>?
@@ -46,7 +47,6 @@ final class ObjectDirectory {
     /// The look-ups since `recordingDependencies` was called; nil outside of it.
     private var noted: [Dependency]?
     /// Computed on first use.
-    private var knownListAttributes: Set<String>?
     private var knownPriorities: PriorityIndex?
     private var knownNamespaces: NamespaceIndex?
     private var knownFreeVolumes: FreeVolumeIndex?
@@ -111,16 +111,23 @@ final class ObjectDirectory {
 
     /// The full names of the attributes that some device publishes as a list.
     var listAttributes: Set<String> {
-        self.note(Dependency(ObjectKind.resourceSlice))
-        if let knownListAttributes { return knownListAttributes }
-        var names: Set<String> = []
-        for slice: ResourceSlice in self.all(.resourceSlice) {
+        self.note(Self.listAttributesDependency)
+        return Set(self.slicesByListAttribute.keys)
+    }
+
+    private static let listAttributesDependency: Dependency = Dependency("the list attributes")
+
+    private func updateListAttributes(_ key: ObjectKey) -> [Dependency] {
+        guard key.kind == .resourceSlice else { return [] }
+        let before: Set<String> = Set(self.slicesByListAttribute.keys)
+        for name in before { self.slicesByListAttribute.move(key.name, from: name, to: nil) }
+        if let slice: ResourceSlice = self.stored(key.kind, key.namespace, key.name) {
             for case (let name, .list) in slice.devices.lazy.flatMap(\.attributes) {
-                names.insert(InventoryBuilder.fullName(name, driver: slice.driver))
+                self.slicesByListAttribute[InventoryBuilder.fullName(name, driver: slice.driver), default: []].insert(
+                    key.name)
             }
         }
-        self.knownListAttributes = names
-        return names
+        return Set(self.slicesByListAttribute.keys) == before ? [] : [Self.listAttributesDependency]
     }
 
     func hasUngatedLauncher(_ job: PodGroupKey) -> Bool {
@@ -290,7 +297,6 @@ final class ObjectDirectory {
         }
         let isEmpty = self.entries[key.kind] == nil
         if key.kind == .priorityClass { self.knownPriorities = nil }
-        if key.kind == .resourceSlice { self.knownListAttributes = nil }
         if key.kind == .namespace { self.knownNamespaces = nil }
         if key.kind == .volume { self.knownFreeVolumes = nil }
         if key.kind == .storageCapacity { self.knownCapacities = nil }
@@ -302,6 +308,7 @@ final class ObjectDirectory {
         }
         return changed
             + self.jobs.update(key, self) + self.runTimes.put(object, key) + self.updateComputeDomains(key)
+            + self.updateListAttributes(key)
     }
 
     /// Notes a pod that may have failed before its Job has counted it.

@@ -46,10 +46,11 @@ package struct GroupScheduling: Hashable, Sendable {
         self.isEvictedWhole = mode?.string == "PodGroup" || mode?["all"]?.isObject == true
     }
 
-    /// For a JobSet, whose default is a gang, and whose minimum counts Jobs. All its pods are taken to be needed.
+    /// For a JobSet, whose default is a gang. A minimum of Jobs is taken to need all pods.
     init(ofJobs fields: ObjectReader) {
         self.init(reading: fields)
-        self.policy = fields.object("schedulingPolicy")?.has("basic") == true ? .basic : .gang(minCount: nil)
+        let policy: ObjectReader? = fields.object("schedulingPolicy")
+        self.policy = policy?.has("basic") == true ? .basic : .gang(minCount: policy?.object("gang")?.count("minCount"))
     }
 }
 

@@ -70,10 +70,15 @@ spec:
   containers: [{name: main, image: 'app:1', resources: {limits: {nvidia.com/gpu: 1}}}]
 status: {phase: Running}
 ---
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata: {name: high}
+value: 100
+---
 apiVersion: v1
 kind: Pod
 metadata: {name: urgent, namespace: ml}
 spec:
-  priority: 100
+  priorityClassName: high
   schedulingGates: [{name: berth.dev/placement}]
   containers: [{name: main, image: 'app:1', resources: {limits: {nvidia.com/gpu: 1}}}]

@@ -43,6 +43,7 @@ extension WorkloadExpander {
         }
         let hash = newest?.metadata.labels[AppsKeys.templateHash] ?? "\(workload.name.prefix(40))-new"
         var template: PodTemplateSpec = set.template
+        if workload.kind == .deployment { template.inheritTopology(from: set.metadata) }
         if let group = newest?.spec.schedulingGroupName {
             template.spec.schedulingGroupName = group
         } else if let scheduling = set.scheduling {

@@ -74,6 +74,7 @@ extension JobSet {
             let shared: String = ([self.metadata.name] + group.jobs.prefix(1)).joined(separator: "-")
             spec.template.join(group.rules, named: group.isForEachJob ? metadata.name : shared)
         }
+        spec.template.inheritTopology(from: replicated.template.metadata)
         StopCostReader.inherit(from: replicated.template.metadata, into: &spec.template)
         metadata.creationSeconds = self.metadata.creationSeconds
         return Job(metadata: metadata, spec: spec)
