@@ -1,11 +1,19 @@
 #!/usr/bin/env bash
 # Checks every manifest and example against Kubernetes' own schemas, and what no schema says: each right is granted once, schedulers may write
 # their Leases, priority classes exist and are admitted everywhere, the controller has no fixed user, and Jobs survive evictions.
+# If helm is in KUBERNETES_BIN or PATH, also checks that manifests/ is what the chart generates.
 # Installs kubernetes-validate and PyYAML from PyPI into a folder of its own.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 venv=${TMPDIR:-/tmp}/berth-e2e-venv
 [ -x "$venv/bin/kubernetes-validate" ] || { python3 -m venv "$venv" && "$venv/bin/pip" -q install kubernetes-validate pyyaml; }
+PATH=${KUBERNETES_BIN:+$KUBERNETES_BIN:}$PATH
+if command -v helm >/dev/null; then
+    "$venv/bin/python" Scripts/generate_manifests.py --check
+    echo "the manifests are those of the chart"
+else
+    echo "no helm: the manifests are not compared with the chart"
+fi
 "$venv/bin/python" - manifests examples <<'PYTHON'
 import pathlib
 import sys

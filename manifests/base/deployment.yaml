@@ -56,11 +56,11 @@ spec:
             preStop:
               sleep: {seconds: 5}
           resources:
+            limits:
+              memory: 2Gi
             requests:
               cpu: 500m
               memory: 512Mi
-            limits:
-              memory: 2Gi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -1,4 +1,4 @@
-# Lets every user see the free GPUs in `berth queue`. That ConfigMap has only counts by model. To hide them, change the subjects.
+# Lets these groups see the free GPUs in `berth queue`. That ConfigMap has only counts by model. To hide them, change the subjects.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -21,4 +21,4 @@ roleRef:
 subjects:
   - apiGroup: rbac.authorization.k8s.io
     kind: Group
-    name: system:authenticated
+    name: "system:authenticated"

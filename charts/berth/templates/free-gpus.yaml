@@ -1,6 +1,7 @@
 {{- /* `helm upgrade --reuse-values` leaves out the default of a new value. */ -}}
 {{- $groups := ternary .Values.freeGPUsReaders (list "system:authenticated") (hasKey .Values "freeGPUsReaders") }}
 {{- if and $groups (not .Values.dryRun) }}
+# Lets these groups see the free GPUs in `berth queue`. That ConfigMap has only counts by model. To hide them, change the subjects.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

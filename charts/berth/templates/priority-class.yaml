@@ -1,4 +1,5 @@
 {{- if eq .Values.priorityClassName "berth" }}
+# Above the workloads that Berth places. `system-cluster-critical` needs a ResourceQuota outside kube-system on some clusters (GKE).
 apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
 metadata:

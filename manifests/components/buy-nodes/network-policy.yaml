@@ -1,5 +1,3 @@
-# Beside the policy of the base. At AWS the controller gets its credentials on port 80 of addresses that only its own machine reaches:
-# EKS Pod Identity (.23) and the instance metadata service (.254).
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -11,6 +9,7 @@ spec:
       app.kubernetes.io/name: berth
   policyTypes: [Egress]
   egress:
+    # AWS's credentials: EKS Pod Identity (.23) and the instance metadata service (.254).
     - to:
         - ipBlock: {cidr: 169.254.170.23/32}
         - ipBlock: {cidr: 169.254.169.254/32}

@@ -27,9 +27,8 @@ patches:
       name: berth
     patch: |-
       - op: add
-        path: /spec/ports/-
-        value: {name: extender, port: 8443, targetPort: extender}
-      # Each replica knows only its own answers to kube-scheduler.
-      - op: add
         path: /spec/sessionAffinity
         value: ClientIP
+      - op: add
+        path: /spec/ports/-
+        value: {name: extender, port: 8443, targetPort: extender}

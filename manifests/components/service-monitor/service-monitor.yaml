@@ -1,19 +1,3 @@
-apiVersion: monitoring.coreos.com/v1
-kind: ServiceMonitor
-metadata:
-  name: berth
-  namespace: berth-system
-spec:
-  selector:
-    matchLabels:
-      app.kubernetes.io/name: berth
-  endpoints:
-    - port: http
-      path: /metrics
-      interval: 15s
-      authorization:
-        credentials: {name: berth-metrics, key: token}
----
 # Prometheus' account, for the series about teams and dollars. Its token crosses the network unencrypted, so it has no other right.
 apiVersion: v1
 kind: ServiceAccount
@@ -51,3 +35,19 @@ subjects:
   - kind: ServiceAccount
     name: berth-metrics
     namespace: berth-system
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: berth
+  namespace: berth-system
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: berth
+  endpoints:
+    - port: http
+      path: /metrics
+      interval: 15s
+      authorization:
+        credentials: {name: berth-metrics, key: token}
