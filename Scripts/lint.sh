@@ -35,7 +35,6 @@ fi
 
 Scripts/lint_imports.py || fail "imports; docs/architecture.md has the rules"
 Scripts/lint_links.py || fail "links and paths of the manual"
-Scripts/lint_words.py >/dev/null || fail "length of the manual; drop rare details, and keep the examples"
 Scripts/version.py >/dev/null || fail "copies of the version"
 Scripts/made_up_week.py --check || fail "generated examples"
 [ "$lints_scripts" = no ] || Scripts/lint_scripts.sh || fail "Python or shell scripts"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Does what docs/guides/advanced-placement.md and first-gang.md say, as a new user would, against fake-apiserver: the chart is installed, the examples are applied, the certificates
+# Does what docs/guides/other-setups.md and first-gang.md say, as a new user would, against fake-apiserver: the chart is installed, the examples are applied, the certificates
 # are made, and the pods get their nodes. The helm of this script is the SDK from PyPI, which is the same code as the command.
 # Takes kubectl from PATH, or else from the Debian package kubernetes-client.
 # Usage: examples.sh BIN, the folder with the built `berth` and `fake-apiserver`

@@ -101,7 +101,7 @@ allocateDevices: auto
 # The right to suspend Jobs, so that those with few retries can borrow under `queue.guarantees`.
 suspendJobs: auto
 
-# Like `packGPUs`, but only for gangs, see docs/guides/advanced-placement.md.
+# Like `packGPUs`, but only for gangs, see docs/reference/placement.md.
 holdGangs: false
 extender:
   # Serves kube-scheduler's extender calls on port 8443.

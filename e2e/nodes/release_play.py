@@ -68,7 +68,7 @@ def publish(cluster: Cluster) -> None:
 
 
 def quick_start(scene: Scene) -> None:
-    cluster, lines = scene.cluster, commands("README.md", "Quick start")
+    cluster, lines = scene.cluster, commands("README.md", "Install in a cluster")
     first_plan = next(index for index, line in enumerate(lines) if line.startswith("berth plan")) + 1
     start = time.monotonic()
     # 3: some pods are pending.
