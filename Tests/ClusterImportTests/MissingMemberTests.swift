@@ -54,6 +54,13 @@ struct MissingMemberTests {
         #expect(self.importer.nextReviewSeconds == nil)
     }
 
+    @Test("a member that comes after the others have started does not wait again")
+    func lateMember() {
+        #expect(self.minimum(at: 300, ManifestImport.node(), Self.job, Self.member(0)) == 1)
+        _ = self.minimum(at: 301, Self.member(0).replacing("spec: {", with: "spec: {nodeName: n1, "))
+        #expect(self.minimum(at: 360, Self.member(1, at: "00:06:00")) == 2)
+    }
+
     @Test("a new process does not begin the wait again")
     func restart() { #expect(self.minimum(at: 300, Self.job, Self.member(0), Self.member(1)) == 2) }
 

@@ -127,6 +127,8 @@ struct NewReleaseTests {
             ("", "annotations: {berth.dev/min-members: '2'}", "berth.dev/min-member"),
             ("", "annotations: {Berth.dev/GPU_sharing: allowed}", "berth.dev/gpu-sharing"),
             ("", "labels: {berth.dev/gpu-sharing: allowed}", "it in the annotations"),
+            ("", "annotations: {berth.dev/gang: g}", "a key in docs/reference/names.md"),
+            ("", "annotations: {berth.dev/min-member: '3'}", "berth.dev/pod-group too"),
             ("", "labels: {berth.dev/placement: ''}", "it in the pod's spec.schedulingGates"),
             ("labels: {berth.dev/pod-group: g}", "labels: {berth.dev/pod-group: g, build: '1'}", ""),
         ])
@@ -136,7 +138,7 @@ struct NewReleaseTests {
             {apiVersion: apps/v1, kind: Deployment, metadata: {name: d, \(onDeployment)}, spec: {replicas: 3,
               template: {metadata: {\(onTemplate)}, spec: {containers: [{name: c}]}}}}
             """)
-        #expect(cluster.findings.filter { $0.found.contains("no effect") }.map(\.expected).joined() == expected)
+        #expect(Set(cluster.findings.filter { $0.found.contains("no effect") }.map(\.expected)).joined() == expected)
     }
 
     @Test("a pod of a running cluster is told once what Berth does not understand in its workload")
@@ -156,6 +158,7 @@ struct NewReleaseTests {
         "a claim with a feature that Berth does not model is left undecided",
         arguments: [
             ("{int: 0}", "", false), ("{ints: [0, 1]}", "", true),
+            ("{int: 0}", "allocationMode: Some", true),
             ("{int: 0}", "derivedAttributes: [{name: a, expression: b}]", true),
         ])
     func claims(value: String, request: String, isUndecided: Bool) {

@@ -46,7 +46,8 @@ extension ReasonText {
         case .beingDeleted: return "claim \(claim): the ResourceClaim is being deleted"
         case .missingClass(let name): return "missing DeviceClass for claim \(claim): \(name) does not exist"
         case .undecided(let feature):
-            return "claim \(claim): Berth does not model \(feature), so kube-scheduler has to place the pod"
+            return
+                "claim \(claim): Berth does not model \(feature), so kube-scheduler has to place the pod; use the gate, and not schedulerName: berth"
         case .unreadable(let condition, let why):
             return "claim \(claim): a selector is not a valid CEL expression: `\(condition)`: \(why)"
         }

@@ -70,7 +70,11 @@ extension IncrementalImporter {
         let newest: Int64? = gang.members.compactMap { $0.object == nil ? nil : $0.state?.creationSeconds }.max()
         // A quota may have refused the members until just now.
         let since: Int64 = max(newest ?? 0, before?.sinceSeconds ?? (self.waits.isFirst && quotas.isEmpty ? 0 : now))
-        let isOver: Bool = now - since >= MemberWaits.patienceSeconds
+        // A member that comes after all joins those that run.
+        let hasStarted: Bool =
+            before?.isOver == true
+            && gang.members.contains { $0.state?.node != nil && $0.state?.isTerminating == false }
+        let isOver: Bool = hasStarted || now - since >= MemberWaits.patienceSeconds
         gang.wait = MemberWaits.Wait(sinceSeconds: since, isOver: isOver)
         guard isOver else { return }
         gang.root = present

@@ -89,6 +89,18 @@ package enum KeyReview {
             || pod.metadata.labels.keys.contains(where: isDoubtful)
     }
 
+    /// Warnings about the keys that only the members of a gang can use.
+    static func problems(ofSingle pod: Pod) -> [Problem] {
+        guard !pod.metadata.annotations.isEmpty, !pod.isLauncher else { return [] }
+        return [BerthKeys.minMember, BerthKeys.groupSize, BerthKeys.spareNodes].filter {
+            pod.metadata.annotations[$0] != nil
+        }.map {
+            .warning(
+                Problem.annotation($0), found: "\($0) on a pod that is in no gang, where it has no effect",
+                expected: "\(BerthKeys.podGroup) too")
+        }
+    }
+
     /// Nil for objects that are not reviewed, because they may only have copies of their owner's marks.
     private static func place(of object: ManifestObject, _ kind: ObjectKind) -> Place? {
         if kind == .pod || kind == .node { return kind == .pod ? .pod : .node }
@@ -144,7 +156,8 @@ package enum KeyReview {
         let key: String = String(mark.key.prefix(80))
         let field: String = mark.path + (mark.isLabel ? Problem.label(key) : Problem.annotation(key))
         guard let rule = self.rules[key] else {
-            let meant: String? = self.nearestKey(to: key.contains("/") ? key : self.prefix + key, within: 9)
+            let limit: Int = key.hasPrefix(self.prefix) ? max(2, (key.count - self.prefix.count) / 2) : 5
+            let meant: String? = self.nearestKey(to: key.contains("/") ? key : self.prefix + key, within: limit)
             return .warning(
                 field, found: "the unknown key \(key), which has no effect",
                 expected: meant ?? "a key in docs/reference/names.md")

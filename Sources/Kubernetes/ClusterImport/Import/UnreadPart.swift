@@ -22,11 +22,14 @@ struct UnreadPart: Equatable {
                 reason: InputDoubt.Code.unknownField.rawValue, text: InputDoubt.message(ofField: $0, in: object.kind),
                 place: object.title)
         }
-        return fields
-            + KeyReview.problems(in: object).map {
-                UnreadPart(
-                    reason: "IneffectiveKey", text: "found \($0.found), expected \($0.expected)", place: object.title)
-            }
+        return fields + KeyReview.problems(in: object).map { UnreadPart($0, in: object) }
+    }
+}
+
+extension UnreadPart {
+    fileprivate init(_ problem: Problem, in object: ManifestObject) {
+        self.init(
+            reason: "IneffectiveKey", text: "found \(problem.found), expected \(problem.expected)", place: object.title)
     }
 }
 
@@ -68,13 +71,15 @@ extension IncrementalImporter {
     ///
     /// - Returns: The findings about the pod's own keys.
     func reviewUnreadParts(of pod: TrackedPod, isGangMember: Bool) -> [Finding] {
-        guard let object = pod.object, let wire = pod.wire else { return [] }
-        let findings: [Finding] = KeyReview.mayHaveProblems(wire) ? KeyReview.findings(in: object) : []
-        guard self.waits.nowSeconds != nil else { return findings }
-        var parts: [UnreadPart] = findings.isEmpty ? [] : UnreadPart.all(in: object)
-        if isGangMember || pod.state?.usesDevices == true { parts += self.unreadParts(above: object) }
-        for part in parts { self.tell(pod, reason: part.reason, part.text, about: part.place) }
-        return findings
+        guard let wire = pod.wire else { return [] }
+        var problems: [Problem] = isGangMember ? [] : KeyReview.problems(ofSingle: wire)
+        if let object = pod.object, KeyReview.mayHaveProblems(wire) { problems += KeyReview.problems(in: object) }
+        if let object = pod.object, self.waits.nowSeconds != nil {
+            var parts: [UnreadPart] = problems.map { UnreadPart($0, in: object) }
+            if isGangMember || pod.state?.usesDevices == true { parts += self.unreadParts(above: object) }
+            for part in parts { self.tell(pod, reason: part.reason, part.text, about: part.place) }
+        }
+        return problems.map { $0.finding(at: self.place(of: pod)) }
     }
 
     private func unreadParts(above pod: ManifestObject) -> [UnreadPart] {

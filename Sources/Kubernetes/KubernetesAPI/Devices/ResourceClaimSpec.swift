@@ -11,7 +11,11 @@ public struct ResourceClaimSpec: Hashable, Sendable, ObjectReadable {
         self.requests = devices?.objects("requests", as: ClaimRequest.self) ?? []
         self.constraints = devices?.objects("constraints", as: ClaimConstraint.self) ?? []
         self.configuration = devices?.objects("config", as: DeviceConfiguration.self) ?? []
-        self.unknownField = devices.flatMap { Self.unknownField(in: $0.value) }
+        // Without an unreadable part, such as a request with a new mode, the claim would ask for less.
+        let lost: String? = [("requests", self.requests.count), ("constraints", self.constraints.count)].first {
+            (devices?.value[$0.0]?.elements.map(\.self).count ?? 0) > $0.1
+        }?.0
+        self.unknownField = devices.flatMap { Self.unknownField(in: $0.value) } ?? lost.map { "\($0) as it is written" }
     }
 
     private static func unknownField(in value: JSONValue, depth: Int = 0) -> String? {
