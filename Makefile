@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core transcripts seeds test-all-seeds test-fixed-seeds test-solver test-fresh-seeds fuzz fuzz-if-changed fuzz-corpus package release lint lint-changed format api bench bench-list bench-latency bench-changes bench-jobs bench-closeness bench-compare bench-karpenter bench-teams bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-openb-churn bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check soak clean
+.PHONY: help setup build debug build-tests test test-core transcripts seeds test-all-seeds test-fixed-seeds test-solver test-fresh-seeds fuzz fuzz-if-changed fuzz-corpus package release lint lint-changed format bench build-benchmarks bench-teams demo e2e e2e-nodes check soak clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make soak` runs: others every time, and printed.
@@ -14,7 +14,7 @@ RELEASE_FLAGS ?= -debug-info-format none
 CORE_TESTS := PrimitivesTests SchedulingModelTests PlacementSolverTests PlacementVerifierTests SchedulingCycleTests \
 	CapacityPlannerTests ControlLoopTests ServingAdvisorTests PlanReportTests SimulationTests TraceReplayTests
 # Suites that use `Sample`, in modules that take longer to optimise than these suites take to run.
-SAMPLED_SUITES := AdviseRun|OpenbBaseline|SchedulerExtender|Incremental(Importer|Expansion)|ClusterDump|SpotReplay|NUMA
+SAMPLED_SUITES := AdviseRun|OpenbBaseline|SchedulerExtender|Incremental(Importer|Expansion)|ClusterDump|NUMA
 # The other test modules that use it. These share the release build, so only `Simulation` is `@testable` for them.
 SAMPLED_TESTS := CapacityRequestsTests SimulationTests
 # These need `@testable` for the core. That changes how it is optimised, so they have a build of their own.
@@ -32,6 +32,8 @@ build: setup ## build the berth executable, optimised: .build/release/berth
 debug: setup ## build berth and fake-apiserver quickly, without optimisation: .build/debug
 	$(SWIFT) build $(DEBUG_FLAGS) --product berth
 	$(SWIFT) build $(DEBUG_FLAGS) --product fake-apiserver
+
+build-tests test test-fixed-seeds: export BERTH_NO_BENCHMARKS = 1
 
 build-tests: setup ## build the executables and the tests, and run nothing
 	$(SWIFT) build $(DEBUG_FLAGS) --build-tests
@@ -93,80 +95,17 @@ lint-changed: ## the same, but its slow checks only for uncommitted changes
 	@Scripts/lint.sh --changed
 
 format: ## format all Swift files in place
-	$(SWIFT) format --in-place --parallel --recursive Sources Tests Package.swift $(wildcard Benchmarks/*.swift Benchmarks/Sources Fuzz)
+	$(SWIFT) format --in-place --parallel --recursive Sources Tests Package.swift Fuzz
 
-api: debug ## list the public API of the library products again: api/
-	@Scripts/public_api.py
+bench: setup ## time the solver and the loop, optimised (ARGS='cycle gang' selects groups); Scripts/README.md has more
+	$(SWIFT) run -c release $(RELEASE_FLAGS) BerthBenchmarks $(ARGS)
 
-bench: setup ## run the benchmark NAME=…, or the solver's without a name; NAME=list shows the names
-ifneq ($(origin NAME),command line)
-	cd Benchmarks && $(SWIFT) run -c release BerthBenchmarks
-else
-	@$(MAKE) --no-print-directory bench-$(NAME)
-endif
-
-bench-list:
-	@sed -n 's/^bench-//p' $(MAKEFILE_LIST) | awk -F ': build #: ' 'NF > 1 { printf "  make bench NAME=%-13s %s\n", $$1, $$2 }'
-
-bench-latency: build #: time from creation to binding beside a real kube-scheduler, with the openb traces in TRACES=folder (half an hour)
-	@Scripts/bench_latency.py .build/release/berth $(TRACES)
-
-bench-changes: build #: the controller's CPU time for a new pod or node, at 10,000 nodes and at 1,000 (six minutes; ARGS: see the script)
-	@Scripts/bench_changes.py .build/release/berth $(ARGS)
-
-bench-jobs: build #: replay the job lists in LISTS=folder and print the waits (ARGS: see the script)
-	@Scripts/bench_jobs.py .build/release/berth $(LISTS) $(ARGS)
-
-bench-closeness: build #: replay the job lists in LISTS=folder on racks and cliques, with and without moves (ARGS: see the script)
-	@Scripts/bench_closeness.py .build/release/berth $(LISTS) $(ARGS)
-
-bench-compare: build #: the time and memory of berth compare for a busy week on about 100 and 1,000 nodes (ARGS: see the script)
-	@Scripts/bench_compare.py .build/release/berth $(ARGS)
-
-bench-teams: build #: replay the job lists in LISTS=folder with guarantees, beside a cluster for each team
+bench-teams: build ## replay the job lists in LISTS=folder with guarantees, beside a cluster for each team
 	@Scripts/bench_teams.py .build/release/berth $(LISTS) $(ARGS)
 
-bench-bill: build #: price the job lists in LISTS=folder on the spot traces in TRACES=folder, and on machines of several sizes
-	@Scripts/bench_bill.py .build/release/berth $(LISTS) $(TRACES)
-	@Scripts/bench_unprepared.py .build/release/berth $(LISTS) $(TRACES)
-	@Scripts/bench_sizes.py .build/release/berth $(LISTS) $(TRACES)
-
-bench-services: build #: serve the load in REQUESTS=folder on the spot traces in TRACES=folder, and print outages and cost
-	@Scripts/bench_services.py .build/release/berth $(REQUESTS) $(TRACES)
-
-bench-spot: build #: run jobs with deadlines on the spot traces in TRACES=folder, beside models of other autoscalers
-	@Scripts/bench_spot.py .build/release/berth $(TRACES)
-
-bench-karpenter: build #: compare the executable in KARPENTER=file, with its CRDS=folder, alone and with Berth (20 minutes; ARGS: see the script)
-	@Scripts/bench_karpenter.py .build/release/berth $(KARPENTER) $(CRDS) $(ARGS)
-
-bench-openb-small: build #: replay openb traces in TRACES=folder on clusters of 16 to 128 nodes
-	@Scripts/bench_openb_small.py .build/release/berth $(TRACES)
-
-bench-openb: build #: replay the openb traces in TRACES=folder and print the quality table (several minutes)
-	@Scripts/bench_openb.py .build/release/berth $(TRACES)
-
-bench-openb-churn: build #: let the pods of openb traces in TRACES=folder come and go, beside other policies (ARGS: see the script)
-	@Scripts/bench_openb_churn.py .build/release/berth $(TRACES) $(ARGS)
-
-bench-openb-batch: build #: plan openb traces in TRACES=folder as one batch and print how far that is from its bound
-	@Scripts/bench_openb_batch.py .build/release/berth $(TRACES)
-
-bench-growth: build #: print how the time and output of berth plan grow with a cluster and its backlog (SHAPES: see the script)
-	Scripts/bench_growth.py .build/release/berth $(SHAPES)
-
-bench-extender: build #: ask the extender over HTTP 500 times a second with 5,000 nodes, and print the times
-	$(SWIFT) build -c release $(RELEASE_FLAGS) --product fake-apiserver
-	@Scripts/bench_extender.py .build/release
-
-bench-releases: build #: bind and release pods on a fake cluster of 5,000 nodes, and race gangs with ordinary pods (ARGS: see the script)
-	$(SWIFT) build -c release $(RELEASE_FLAGS) --product fake-apiserver
-	@Scripts/bench_releases.py .build/release $(ARGS)
-
-bench-instructions: build #: count the hot paths' instructions with callgrind and hold them against Benchmarks/instructions.json
-	cd Benchmarks && $(SWIFT) build -c release --product BerthBenchmarks
-	@Scripts/bench_instructions.py Benchmarks/.build/release/BerthBenchmarks
-	@Scripts/bench_pod_instructions.py .build/release/berth
+# Only shows that they still compile.
+build-benchmarks: setup
+	$(SWIFT) build $(DEBUG_FLAGS)
 
 demo: setup ## watch Berth pack pods, buy spot nodes and replace one, on a simulated cluster (KEEP=1 leaves it up)
 	@Scripts/quietly.py 'Building Berth (many minutes the first time):' $(MAKE) --no-print-directory debug
@@ -197,8 +136,8 @@ e2e-nodes: debug ## the chart on real kubelets with containerd, as root (PLAYS: 
 check: ## all that a change must pass: lint, tests, generated files, fixed seeds, and the fuzzer's corpus
 	$(MAKE) --no-print-directory lint
 	$(MAKE) --no-print-directory test
+	$(MAKE) --no-print-directory build-benchmarks
 	Scripts/generate_reference.py --check .build/debug/berth
-	Scripts/public_api.py --check
 	$(MAKE) --no-print-directory -j 2 --output-sync test-fixed-seeds fuzz-corpus
 
 soak: setup ## look for new faults: fresh simulations, a fresh fuzz run, and all cases of the solver's tests

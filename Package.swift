@@ -43,20 +43,6 @@ let package = Package(
         .executable(name: "berth", targets: ["Berth"]),
         .executable(name: "fake-apiserver", targets: ["FakeAPIServerCommand"]),
         .executable(name: "berth-loop", targets: ["LoopCommand"]),
-        .library(name: "KubernetesAPI", targets: ["KubernetesAPI"]),
-        .library(name: "SchedulerExtender", targets: ["SchedulerExtender"]),
-        .library(
-            name: "ClusterDoor",
-            targets: [
-                "HTTPTransport", "KubernetesAPI", "KubernetesClient", "BerthSettings", "ClusterImport",
-                "ClusterReading", "Controller",
-            ]),
-        .library(
-            name: "BerthCore",
-            targets: [
-                "SchedulingModel", "PlacementSolver", "PlacementVerifier", "SchedulingCycle", "CapacityPlanner",
-                "ControlLoop",
-            ]),
     ],
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.0"),
@@ -243,6 +229,19 @@ let package = Package(
             imports: [
                 "ChaosBatches", "LoopTranscripts", .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ]),
+        module("BenchmarkSupport", on: .testing),
+        executable(
+            "BerthBenchmarks", on: .testing,
+            imports: [
+                "BenchmarkSupport", "CapacityPlanner", "ControlLoop", "PlacementSolver", "PlacementVerifier",
+                "SchedulerExtender", "SchedulingCycle", "SchedulingModel",
+            ]),
+        executable(
+            "ClientBenchmarks", on: .testing,
+            imports: [
+                "BenchmarkSupport", "ClusterImport", "Controller", "HTTPTransport", "KubernetesAPI", "KubernetesClient",
+            ]),
+        executable("DecodingBenchmarks", on: .testing, imports: ["BenchmarkSupport", "KubernetesAPI"]),
         module("TestSupport", on: .testing, imports: ["PlacementVerifier", "ScenarioSupport", "SchedulingModel"]),
         module("FakeKubernetesAPI", on: .testing, imports: ["CEL", "HTTPTransport", "KubernetesAPI", "Primitives"]),
         executable(
@@ -380,6 +379,9 @@ if Context.environment["BERTH_STATIC_RUNTIME"] == "1", let berth = package.targe
     berth.linkerSettings = [.unsafeFlags(["-static-stdlib"])]
 }
 
+// `BERTH_NO_BENCHMARKS=1` leaves out the benchmarks, because SwiftPM builds every target for the tests.
+if Context.environment["BERTH_NO_BENCHMARKS"] == "1" { package.targets.removeAll { $0.name.contains("Benchmark") } }
+
 // `BERTH_TARGETS="ControlLoopTests Simulation"` reduces the package to these targets and what they import. SwiftPM links
 // all tests into one program, so this is the only way to run a module's tests without building every other module.
 // Unused packages stay declared, at the price of a warning: SwiftPM would otherwise delete their checkouts and pins.
@@ -393,8 +395,5 @@ if let wanted = Context.environment["BERTH_TARGETS"]?.split(separator: " ").map(
         for case .byNameItem(let name, _) in target.dependencies { open.append(name) }
     }
     package.targets.removeAll { !kept.contains($0.name) }
-    package.products.removeAll { product in
-        let targets = (product as? Product.Library)?.targets ?? (product as? Product.Executable)?.targets ?? []
-        return !kept.isSuperset(of: targets)
-    }
+    package.products.removeAll { !kept.isSuperset(of: ($0 as? Product.Executable)?.targets ?? []) }
 }

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Counts the instructions of the hot paths with callgrind and holds them against Benchmarks/instructions.json.
+"""Counts the instructions of the hot paths with callgrind and holds them against bench_instructions.json.
 
 Counts repeat from run to run where times do not. A count above its threshold fails; one far below it should become the new threshold:
 
-    Scripts/bench_instructions.py Benchmarks/.build/release/BerthBenchmarks [--update]
+    Scripts/bench_instructions.py .build/release/BerthBenchmarks [--update]
 """
 import json
 import pathlib
@@ -13,7 +13,7 @@ import subprocess
 import sys
 import tempfile
 
-TABLE = pathlib.Path(__file__).resolve().parent.parent / "Benchmarks" / "instructions.json"
+TABLE = pathlib.Path(__file__).resolve().with_suffix(".json")
 # Room for another build of the toolchain and the C library.
 TOLERANCE = 1.05
 

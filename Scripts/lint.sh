@@ -11,10 +11,7 @@ fail() {
     failed=1
 }
 
-swift_paths=(Sources Tests Package.swift)
-for further in Benchmarks Fuzz; do
-    if [ -d "$further" ]; then swift_paths+=("$further"); fi
-done
+swift_paths=(Sources Tests Fuzz Package.swift)
 swift_files() {
     find "$@" -name .build -prune -o -name '*.swift' -print
 }

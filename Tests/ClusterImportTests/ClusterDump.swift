@@ -2,6 +2,7 @@ import ClusterImport
 import Foundation
 import KubernetesAPI
 import SchedulingModel
+import TestSupport
 import Testing
 
 /// Dumps of real API servers, in `examples` or in `Tests/Fixtures`.

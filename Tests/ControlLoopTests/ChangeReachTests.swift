@@ -29,7 +29,7 @@ private struct World {
 
     /// Applies the event, and shows the bindings that follow. Returns whether the analysis may be put off.
     mutating func isRoutine(after event: Event) -> Bool {
-        self.bind(self.loop.apply(event, atMillis: 0))
+        self.bind(self.loop.step([event], atMillis: 0).actions)
         #expect(self.loop.wantsAnalysis)
         return self.loop.isAnalysisRoutine
     }
@@ -46,7 +46,7 @@ private struct World {
             guard var pod = self.loop.pod(target.key)?.state else { continue }
             pod.schedulingPhase = .bound(assignment.node)
             let event = self.change(to: pod)
-            self.bind(self.loop.apply(event, atMillis: 0))
+            self.bind(self.loop.step([event], atMillis: 0).actions)
         }
     }
 

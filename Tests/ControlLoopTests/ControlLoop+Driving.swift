@@ -19,9 +19,18 @@ extension ControlLoopConfiguration {
 extension ControlLoop {
     mutating func drive(_ event: Event, atMillis time: Int64) -> [Action] { self.drive([event], atMillis: time) }
 
-    /// Like `apply`, but also returns the actions that follow from the background work.
+    /// The actions of a `step`, and those that follow from the background work.
     mutating func drive(_ events: [Event], atMillis time: Int64) -> [Action] {
-        self.drive(events, atMillis: time) { $0.apply($1, atMillis: time) }
+        self.drive(events, atMillis: time) { $0.step($1, atMillis: time).actions }
+    }
+
+    /// Like `drive`, and adds the audit records of the actions to `records`.
+    mutating func drive(_ events: [Event], atMillis time: Int64, recording records: inout [DecisionRecord]) -> [Action] {
+        self.drive(events, atMillis: time) { loop, events in
+            let output: Output = loop.step(events, atMillis: time)
+            records += output.decisionRecords
+            return output.actions
+        }
     }
 
     /// - Parameter pass: Passes events to the loop, and returns the part of the output that the test needs.

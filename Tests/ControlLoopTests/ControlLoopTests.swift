@@ -30,22 +30,24 @@ struct ControlLoopTests {
         var (loop, actions) = leader(ObservedCluster(nodes: [.gpu("n1", count: 8)], pods: members, groups: pair))
         #expect(actions.isEmpty)
         #expect(loop.published?.plan.pending.count == 2)
-        actions = loop.drive(.nodeChanged(.gpu("n2", count: 8)), atMillis: 10)
+        var records: [DecisionRecord] = []
+        actions = loop.drive([.nodeChanged(.gpu("n2", count: 8))], atMillis: 10, recording: &records)
         #expect(Set(actions.released.map { $0.prefix(1) }) == ["a", "b"])
         #expect(Set(actions.released.map { $0.suffix(2) }) == ["n1", "n2"])
-        #expect(loop.takeReleaseRecords().map(\.action) == actions)
+        #expect(records.map(\.action) == actions)
     }
 
     @Test("with the default settings one cycle places, explains, and publishes its decisions with the plan")
     func withoutBackground() {
         var loop = ControlLoop()
         let cluster = ObservedCluster(nodes: [.gpu("n1", count: 8)], pods: [gated("a"), gated("b")])
-        #expect(loop.apply([.leadershipGained, .observed(cluster)], atMillis: 0).isEmpty)
-        let actions = loop.apply(.tick, atMillis: loop.configuration.debounceMillis)
+        #expect(loop.step([.leadershipGained, .observed(cluster)], atMillis: 0).actions.isEmpty)
+        let output: Output = loop.step([.tick], atMillis: loop.configuration.debounceMillis)
+        let actions: [Action] = output.actions
         #expect(actions.released == ["a>n1"])
         #expect(loop.published?.plan.pending.map(\.reason) == [.insufficientGPUs])
         #expect(loop.published?.decisions.map(\.action) == actions)
-        #expect(loop.takeReleaseRecords().isEmpty && !loop.wantsAnalysis)
+        #expect(output.decisionRecords.isEmpty && !loop.wantsAnalysis)
     }
 
     @Test("a follower publishes the same plan as a leader, and requests no actions")

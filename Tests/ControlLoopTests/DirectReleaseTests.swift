@@ -49,9 +49,10 @@ struct DirectReleaseTests {
 
     @Test("a single pod is released at once, and the audit log has its digest")
     mutating func single() {
-        _ = self.loop.takeReleaseRecords()
-        #expect(self.pass(1, "p", atMillis: 1000) == ["release": 1])
-        #expect(self.loop.takeReleaseRecords().map(\.snapshotDigest.isEmpty) == [false])
+        var records: [DecisionRecord] = []
+        let actions: [Action] = self.loop.drive(Self.arrivals(1, "p", group: nil), atMillis: 1000, recording: &records)
+        #expect(Self.verbs(actions) == ["release": 1])
+        #expect(records.map(\.snapshotDigest.isEmpty) == [false])
     }
 
     @Test("a gang is still nominated")

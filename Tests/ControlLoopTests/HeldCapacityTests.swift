@@ -62,11 +62,11 @@ struct HeldCapacityTests {
     func nominations() throws {
         var (nominations, outbox, loop) = (Nominations(), Outbox(ControlLoopConfiguration()), ControlLoop())
         var pod: PodState = .gpu(Self.pod.name, count: 1)
-        _ = loop.apply(.podChanged(ObservedPod(state: pod, uid: "p", version: 1, mechanism: .gate)), atMillis: 0)
+        _ = loop.step([.podChanged(ObservedPod(state: pod, uid: "p", version: 1, mechanism: .gate))], atMillis: 0)
         let places: [Assignment] = [Assignment(pod: Self.pod, node: NodeName("a"))]
         nominations.replace(by: places, reserved: [], loop.view, &outbox)
         nominations.replace(by: places, reserved: [], loop.view, &outbox)
-        let first: [Action] = outbox.take(\.actions)
+        let first: [Action] = outbox.takeOutput().actions
         try #require(first.count == 1)
         nominations.finishWrite(ActionID(rawValue: 99), of: pod, &outbox, 0)
         #expect(nominations.writeDeadlines.isEmpty)
@@ -77,7 +77,7 @@ struct HeldCapacityTests {
         let areDue = nominations.takeDueWrites(due)
         #expect(areDue)
         nominations.replace(by: places, reserved: [], loop.view(at: due), &outbox)
-        let second: [Action] = outbox.take(\.actions)
+        let second: [Action] = outbox.takeOutput().actions
         try #require(second.count == 1)
         pod.nominatedNode = places[0].node
         nominations.finishWrite(second[0].id, of: pod, &outbox, due)

@@ -96,6 +96,6 @@ struct InterruptedNodeStateTests {
 extension CheckpointMarks {
     fileprivate mutating func written(_ outbox: inout Outbox, at now: Instant) -> [CheckpointMark] {
         self.step(&outbox, now)
-        return outbox.take(\.poolActions).compactMap { if case .mark(_, let mark) = $0.kind { mark } else { nil } }
+        return outbox.takeOutput().poolActions.compactMap { if case .mark(_, let mark) = $0.kind { mark } else { nil } }
     }
 }

@@ -17,10 +17,10 @@ struct LateMemberTests {
     /// Applies the events and lets five seconds pass. No action is answered.
     private mutating func run(_ events: [Event]) -> [Action] {
         let end: Int64 = self.now + 5000
-        var actions: [Action] = self.loop.apply(events, atMillis: self.now)
+        var actions: [Action] = self.loop.step(events, atMillis: self.now).actions
         while let due = self.loop.nextDeadlineMillis, due <= end, self.now < end {
             self.now = max(self.now + 1, due)
-            actions += self.loop.apply(.tick, atMillis: self.now)
+            actions += self.loop.step([.tick], atMillis: self.now).actions
         }
         let recorded: [Action] = self.loop.takeReleaseRecords().map(\.action)
         let key: PodKey = self.worker.state.key

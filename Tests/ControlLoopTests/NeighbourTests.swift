@@ -433,7 +433,7 @@ struct NeighbourTests {
         configuration.purchaseDelayMillis = 2000
         var loop = CapacityWorld(pods: [Self.pod("p")], pool: Self.pool(), configuration: configuration).loop
         #expect(!loop.isPurchaseDue)
-        _ = loop.apply(.tick, atMillis: try #require(loop.published).atMillis + 400)
+        _ = loop.step([.tick], atMillis: try #require(loop.published).atMillis + 400)
         #expect(loop.isPurchaseDue)
     }
 

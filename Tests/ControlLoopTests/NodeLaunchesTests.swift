@@ -27,7 +27,7 @@ struct NodeLaunchesTests {
 
     private mutating func step() -> [PoolAction.Kind] {
         self.launches.step("t-1", Self.view(), &self.outbox)
-        return self.outbox.take(\.poolActions).map(\.kind)
+        return self.outbox.takeOutput().poolActions.map(\.kind)
     }
 
     @Test("the provider is called only after the claim is written")

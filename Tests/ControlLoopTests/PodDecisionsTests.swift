@@ -13,7 +13,7 @@ struct PodDecisionsTests {
 
     private mutating func place(answer: ActionResult) throws {
         self.decisions.place(self.pod, by: Assignment(pod: self.key, node: NodeName("n1")), &self.outbox, 0)
-        let actions = self.outbox.take(\.actions)
+        let actions = self.outbox.takeOutput().actions
         self.decisions.settleCall(self.key, try #require(actions.first).id, answer, &self.outbox, 0)
     }
 
@@ -57,7 +57,7 @@ struct PodDecisionsTests {
     mutating func refusalAfterPause() throws {
         try self.place(answer: .unknown)
         self.decisions.retry(on: self.pod, of: nil, &self.outbox, 9_000_000)
-        let again = try #require(self.outbox.take(\.actions).first)
+        let again = try #require(self.outbox.takeOutput().actions.first)
         self.decisions.settleCall(self.key, again.id, .rejected("denied"), &self.outbox, 9_000_000)
         _ = self.decisions.resume(on: self.pod, &self.outbox, 9_000_000)
         #expect(self.outbox.podActions.map(\.kind) == [.read(self.pod.target)])

@@ -52,19 +52,23 @@ struct ReleasingTests {
 
     @Test("all members are nominated first, and released together once the watch has shown it")
     func nominatesFirst() {
-        var (loop, actions) = Self.leader([Self.pod("a"), Self.pod("b")])
+        var loop: ControlLoop = Self.leader([]).loop
+        var records: [DecisionRecord] = []
+        var actions: [Action] = loop.drive(
+            ["a", "b"].map { .podChanged(Self.pod($0)) }, atMillis: 0, recording: &records)
         #expect(Set(actions.steps) == ["nominate a n1", "nominate b n2"])
-        #expect(loop.takeReleaseRecords().map(\.action) == actions)
+        #expect(records.map(\.action) == actions)
+        let cycle: UInt64? = records.first?.cycle
         #expect(Self.confirm([actions[0]], in: &loop, atMillis: 10).isEmpty)
         #expect(loop.drive(.tick, atMillis: 5000).isEmpty)
         #expect(Self.confirm([actions[1]], in: &loop, atMillis: 5010).isEmpty)
         #expect(loop.nextDeadlineMillis == 5110)
-        actions = loop.drive(.tick, atMillis: 5110)
+        records = []
+        actions = loop.drive([.tick], atMillis: 5110, recording: &records)
         #expect(actions.steps == ["release a n1", "release b n2"])
-        let records = loop.takeReleaseRecords()
         #expect(records.map(\.action) == actions)
-        #expect(records.allSatisfy { $0.cycle == 1 && !$0.snapshotDigest.isEmpty })
-        #expect(loop.takeReleaseRecords().isEmpty)
+        #expect(records.allSatisfy { $0.cycle == cycle && !$0.snapshotDigest.isEmpty })
+        #expect(loop.step([.tick], atMillis: 5110).decisionRecords.isEmpty)
     }
 
     @Test("if one nomination is refused, no member of the gang is released, and the other nominations are removed")

@@ -19,7 +19,7 @@ struct RoutineAnalysisTests {
         var loop = ControlLoop(configuration: .releasingAtOnce)
         _ = loop.drive(
             [.leadershipGained, .observed(ObservedCluster(nodes: [.gpu("n", count: 8)], pods: []))], atMillis: 0)
-        _ = loop.apply(event, atMillis: 1000)
+        _ = loop.step([event], atMillis: 1000)
         #expect(loop.wantsAnalysis)
         #expect(loop.isAnalysisRoutine == isRoutine)
     }

@@ -66,7 +66,7 @@ struct ClusterObserverTests {
             _ = self.cache.take(.replaced(ResourceList(resourceVersion: version, objects: nodes)), of: .nodes)
             _ = self.cache.take(.replaced(ResourceList(resourceVersion: version, objects: pods)), of: .pods)
             guard let changes = self.cache.takeChanges() else { return }
-            _ = self.loop.apply(self.observer.observe(changes), atMillis: Int64(step))
+            _ = self.loop.step(self.observer.observe(changes), atMillis: Int64(step))
         }
     }
 }

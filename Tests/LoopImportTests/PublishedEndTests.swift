@@ -21,12 +21,12 @@ struct PublishedEndTests {
         var configuration = ControlLoopConfiguration()
         configuration.epochMillis = 0
         var loop = ControlLoop(configuration: configuration)
-        _ = loop.apply([.leadershipGained, .observed(ObservedCluster(nodes: nodes))], atMillis: 0)
-        _ = loop.apply([.tick], atMillis: 85_499_000)
+        _ = loop.step([.leadershipGained, .observed(ObservedCluster(nodes: nodes))], atMillis: 0)
+        _ = loop.step([.tick], atMillis: 85_499_000)
         #expect(loop.interruptions.nodes.notices.isEmpty)
         #expect(loop.interruptions.nodes.announced.isEmpty)
         #expect(loop.interruptions.nextStep(loop.view)?.millis == 85_500_000)
-        _ = loop.apply([.tick], atMillis: 85_500_000)
+        _ = loop.step([.tick], atMillis: 85_500_000)
         #expect(loop.interruptions.nodes.notices[NodeName("a")]?.takenMillis.millis == 86_400_000)
     }
 }

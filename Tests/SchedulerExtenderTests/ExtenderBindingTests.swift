@@ -71,8 +71,8 @@ struct ExtenderBindingTests {
     ) throws -> (SchedulerExtender, Registry) {
         var loop = ControlLoop()
         let observed = pods.map { ObservedPod(state: $0, uid: "uid-\($0.key.name)", version: 1, mechanism: .scheduler) }
-        _ = loop.apply(.observed(ObservedCluster(nodes: nodes, pods: observed, groups: groups)), atMillis: 0)
-        _ = loop.apply(.tick, atMillis: 1000)
+        _ = loop.step([.observed(ObservedCluster(nodes: nodes, pods: observed, groups: groups))], atMillis: 0)
+        _ = loop.step([.tick], atMillis: 1000)
         let extender = SchedulerExtender()
         extender.publish(
             try #require(loop.published),
@@ -199,8 +199,8 @@ struct ExtenderBindingTests {
     @Test("a plan that the verifier refused is never used")
     func refusedPlan() throws {
         var loop = ControlLoop()
-        _ = loop.apply(.observed(ObservedCluster(nodes: self.nodes)), atMillis: 0)
-        _ = loop.apply(.tick, atMillis: 1000)
+        _ = loop.step([.observed(ObservedCluster(nodes: self.nodes))], atMillis: 0)
+        _ = loop.step([.tick], atMillis: 1000)
         var refused = try #require(loop.published)
         refused.verdict = .refused([])
         let extender = SchedulerExtender()

@@ -21,7 +21,7 @@ struct MechanismTests {
         var configuration = ControlLoopConfiguration()
         configuration.worksInBackground = true
         var loop = ControlLoop(configuration: configuration)
-        _ = loop.apply([.leadershipGained, .observed(ObservedCluster(nodes: Self.nodes))], atMillis: 0)
+        _ = loop.step([.leadershipGained, .observed(ObservedCluster(nodes: Self.nodes))], atMillis: 0)
         var generator = SeededGenerator(seed: seed)
         return (0..<32).map { number in
             let (gpus, cores) = generator.pick([(1, 4), (1, 4), (1, 30), (2, 8), (2, 45), (4, 16), (8, 90)])
@@ -33,13 +33,13 @@ struct MechanismTests {
             pod.version = 2
             if let node { pod.state.schedulingPhase = .bound(node) }
             if let node, mechanism == .gate { Self.pin(&pod, to: node) }
-            _ = loop.apply(.podChanged(pod), atMillis: 0)
+            _ = loop.step([.podChanged(pod)], atMillis: 0)
             return node
         }
     }
 
     private static func decide(_ loop: inout ControlLoop, on pod: ObservedPod) -> NodeName? {
-        switch loop.apply(.podChanged(pod), atMillis: 0).first?.kind {
+        switch loop.step([.podChanged(pod)], atMillis: 0).actions.first?.kind {
         case .bind(_, let assignment), .release(_, let assignment): assignment.node
         default: nil
         }

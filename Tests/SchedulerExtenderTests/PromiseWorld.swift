@@ -29,7 +29,7 @@ struct PromiseWorld: LoopWorld {
         (self.mechanism, self.nodes) = (mechanism, nodes)
         self.loops = Array(
             repeating: ControlLoop(configuration: configuration), count: mechanism == .extenderOfStandby ? 2 : 1)
-        _ = self.loops[0].apply(.leadershipGained, atMillis: 0)
+        _ = self.loops[0].step([.leadershipGained], atMillis: 0)
         self.events = [.observed(ObservedCluster(nodes: nodes, topology: topology))]
         self.settle()
     }
@@ -96,7 +96,7 @@ struct PromiseWorld: LoopWorld {
     }
 
     mutating func note(_ output: Output, after events: [Event]) {
-        if self.loops.count > 1 { _ = self.loops[1].apply(events, atMillis: self.now) }
+        if self.loops.count > 1 { _ = self.loops[1].step(events, atMillis: self.now) }
     }
 
     mutating func perform(_ action: Action) {

@@ -19,8 +19,8 @@ struct SchedulerExtenderTests {
         var loop = ControlLoop(configuration: configuration)
         var observed = pods.map { ObservedPod(state: $0, uid: "uid-\($0.key.name)", version: 1, mechanism: .scheduler) }
         for index in observed.indices { observed[index].asksExtender = true }
-        _ = loop.apply(.observed(ObservedCluster(nodes: nodes, pods: observed, groups: groups)), atMillis: 0)
-        _ = loop.apply(.tick, atMillis: 1000)
+        _ = loop.step([.observed(ObservedCluster(nodes: nodes, pods: observed, groups: groups))], atMillis: 0)
+        _ = loop.step([.tick], atMillis: 1000)
         return try #require(loop.placements)
     }
 
@@ -272,8 +272,8 @@ struct SchedulerExtenderTests {
         }
         let cluster = ObservedCluster(
             nodes: self.nodes, pods: observed, groups: [PodGroup(key: key, minMember: 2)])
-        _ = loop.apply(.observed(cluster), atMillis: 0)
-        _ = loop.apply(.tick, atMillis: 1000)
+        _ = loop.step([.observed(cluster)], atMillis: 0)
+        _ = loop.step([.tick], atMillis: 1000)
         let extender = SchedulerExtender()
         extender.publish(
             try #require(loop.published),

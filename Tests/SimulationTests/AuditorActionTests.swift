@@ -42,8 +42,8 @@ struct AuditorActionTests {
             ]
         }
         let topology = Topology(levels: [TopologyLevel(name: "rack", labelKey: "rack")])
-        _ = replica.loop.apply(.observed(replica.view.cluster(topology)), atMillis: 0)
-        _ = replica.loop.apply(.tick, atMillis: 10_000)
+        _ = replica.loop.step([.observed(replica.view.cluster(topology))], atMillis: 0)
+        _ = replica.loop.step([.tick], atMillis: 10_000)
         return replica
     }
 

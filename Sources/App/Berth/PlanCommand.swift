@@ -63,9 +63,6 @@ struct PlanCommand: AsyncParsableCommand {
         completion: ClusterNames.completion(of: .workloads))
     var explain: String?
 
-    @Option(help: .hidden)
-    var explainNamespace: String?
-
     @Option(
         name: .shortAndLong, help: "Plan only the waiting pods of this namespace; all others stay as they are.",
         completion: ClusterNames.completion(of: .namespaces))
@@ -116,7 +113,7 @@ struct PlanCommand: AsyncParsableCommand {
     func run() async throws {
         let progress = ProgressLine()
         var request = PlanRun.Request(
-            output: self.output, explain: self.explain, explainNamespace: self.explainNamespace ?? self.namespace,
+            output: self.output, explain: self.explain, explainNamespace: self.namespace,
             title: self.files.isEmpty ? nil : Self.title(of: self.files),
             demandNamespace: self.allNamespaces ? nil : self.namespace, isStrict: self.strict,
             style: Terminal.tableStyle(), atSeconds: self.atSeconds ?? Int64(Date().timeIntervalSince1970))

@@ -1,3 +1,4 @@
+import ClusterReading
 import KubernetesClient
 
 extension Controller {

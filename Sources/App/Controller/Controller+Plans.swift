@@ -49,16 +49,6 @@ extension Controller {
         await self.analysisThread.discard(consume former)
     }
 
-    /// Publishes the plan of a cycle that has planned the whole cluster.
-    func noteWholePlan(_ published: PublishedPlan) {
-        for record in published.decisions { self.journal.audit(record) }
-        if published.isAccepted { self.onPlan?(published, self.loop.podUIDs) }
-        Task {
-            await self.note(published)
-            self.reportStatus()
-        }
-    }
-
     /// Counts the verifier's verdict, and logs what it has refused.
     func note(_ verdict: PublishedPlan.Verdict, on plan: Plan) {
         let isClean = if case .accepted = verdict { plan.setAside.isEmpty } else { false }

@@ -1,6 +1,7 @@
 import AuditLog
 import CapacityPlanner
 public import ClusterImport
+import ClusterReading
 public import ControlLoop
 import KubernetesAPI
 public import KubernetesClient
@@ -20,7 +21,6 @@ public actor Controller {
     let options: ControllerOptions
     public nonisolated let metrics: Metrics
     let journal: Journal
-    let onPlan: (@Sendable (PublishedPlan, [PodKey: String]) -> Void)?
 
     var loop: ControlLoop
     var queuedWork = QueuedWork()
@@ -82,12 +82,9 @@ public actor Controller {
     var unpublishedDecisions: [DecisionRecord] = []
     let election: LeaseElection
 
-    /// - Parameter onPlan: Called with every new plan that the verifier accepts, and with the UIDs of all pods. To have
-    ///   such plans, with all their placements and reasons, each cycle plans the whole cluster. That is much slower.
     public init(
         _ client: KubernetesClient, configuration: BerthConfiguration = BerthConfiguration(),
-        options: ControllerOptions = ControllerOptions(), metrics: Metrics = Metrics(), journal: Journal = .silent,
-        onPlan: (@Sendable (PublishedPlan, [PodKey: String]) -> Void)? = nil
+        options: ControllerOptions = ControllerOptions(), metrics: Metrics = Metrics(), journal: Journal = .silent
     ) {
         self.client = client.metered(by: metrics)
         self.configuration = configuration
@@ -96,7 +93,6 @@ public actor Controller {
         self.queue = CallQueue(limit: options.parallelActions)
         self.deletionQueue = CallQueue(limit: options.parallelActions / 2)
         self.journal = journal
-        self.onPlan = onPlan
         self.observer = ClusterObserver(
             configuration: configuration, buysNodes: options.capacity != nil && !options.isDryRun,
             isDryRun: options.isDryRun)
@@ -104,7 +100,6 @@ public actor Controller {
         var loop = ControlLoopConfiguration(configuration).ofController
         loop.seed = FNV1a.hash(options.identity.utf8)
         CapacityOptions.apply(options.capacity, to: &loop)
-        loop.worksInBackground = onPlan == nil
         loop.servesExtender = options.servesExtender
         loop.isDryRun = options.isDryRun
         loop.bookingTimes = options.bookingTimes
@@ -472,17 +467,13 @@ public actor Controller {
         }
         let watch = Stopwatch()
         let output = self.loop.step(events, atMillis: self.nowMillis)
-        if self.loop.read({ $0.placementCycle }) != cycle {
-            if let outcome = self.loop.read({ $0.placementOutcome }) {
-                self.note(outcome.verdict, on: outcome.plan)
-            } else if let published = self.loop.published {
-                self.noteWholePlan(published)
-            }
+        if self.loop.read({ $0.placementCycle }) != cycle, let outcome = self.loop.read({ $0.placementOutcome }) {
+            self.note(outcome.verdict, on: outcome.plan)
             self.placementSignal.continuation.yield()
             self.noteWork(watch, .cycles)
         }
         for record in output.decisionRecords { self.journal.audit(record) }
-        if self.loop.configuration.worksInBackground { self.unpublishedDecisions += output.decisionRecords }
+        self.unpublishedDecisions += output.decisionRecords
         self.auditNotices(output)
         self.noteActivity(output)
         if self.loop.isLeader { self.reporting.events += output.lapsedHolds.map(ClusterEvent.init) }

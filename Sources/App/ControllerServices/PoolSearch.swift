@@ -1,4 +1,5 @@
 import ClusterImport
+import ClusterReading
 import Controller
 import KubernetesClient
 import Synchronization

@@ -409,12 +409,12 @@ package struct PlanRun: Sendable {
         let cluster = ObservedCluster(
             nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology,
             budgets: snapshot.budgets, pools: pools, claims: claims)
-        _ = loop.apply(.leadershipGained, atMillis: 0)
+        _ = loop.step([.leadershipGained], atMillis: 0)
         loop.use(quotaRoom: facts.quotas.byNamespace)
         loop.use(isPaused: self.isPaused, atMillis: 0)
         loop.receive(facts.records.owners, atMillis: 0)
         for record in facts.records.results { loop.receive(record, atMillis: 0) }
-        _ = loop.apply(facts.refusals.map(Event.podRefused) + [.observed(cluster)], atMillis: 0)
+        _ = loop.step(facts.refusals.map(Event.podRefused) + [.observed(cluster)], atMillis: 0)
         guard let published = loop.published else { preconditionFailure("the control loop published no plan") }
         if case .refused(let violations) = published.verdict {
             throw RefusedPlan(plan: published.plan, violations: violations)

@@ -31,12 +31,6 @@ public final class SchedulerExtender: Sendable {
         public var refusedBindings = 0
 
         public init() {}
-
-        @available(*, deprecated, renamed: "unknownPods")
-        public var strangers: Int {
-            get { self.unknownPods }
-            set { self.unknownPods = newValue }
-        }
     }
 
     private let importer: ClusterImporter

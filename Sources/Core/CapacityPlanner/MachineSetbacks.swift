@@ -67,16 +67,12 @@ public struct MachineSetbacks: Sendable {
         self.keys { now < $0.untilSeconds && $0.count >= leastCount }
     }
 
-    /// Offerings that have had a setback within `savingSeconds`, other than the loss of a machine that had run that long.
-    /// It is kept for programs that use it. The controller goes by the learned rate of interruptions instead.
-    public func notForSavings(atSeconds now: Int64) -> Set<OfferingKey> { self.keys { now < $0.notForSavingsUntil } }
-
     /// Offerings whose last machine did not start. Other offerings are tried first.
     public func broken(atSeconds now: Int64) -> Set<OfferingKey> {
         self.keys { $0.isBroken && now < $0.notForSavingsUntil }
     }
 
-    /// When the next back-off or `notForSavings` period ends.
+    /// When the next back-off ends, or the `savingSeconds` after a setback.
     func nextEnd(atSeconds now: Int64) -> Int64? {
         self.entries.values.flatMap { [$0.untilSeconds, $0.notForSavingsUntil] }.filter { $0 > now }.min()
     }

@@ -7,7 +7,7 @@ extension ControlLoop {
     /// Whether the watch of pods or nodes is failing. The loop then evicts no pod and deletes no machine.
     package var isBlind: Bool { self.cluster.isBlind }
 
-    /// Takes the state of the watches of pods and nodes. The next `apply` acts on it.
+    /// Takes the state of the watches of pods and nodes. The next `step` acts on it.
     ///
     /// Report a recovery only after the missed events have been applied.
     package mutating func noteWatches(areFailing: Bool) {
@@ -19,7 +19,7 @@ extension ControlLoop {
 
     // MARK: Records
 
-    /// Takes the result of one of `Output.recordCalls`, or a record that was read in another way. The next `apply` uses
+    /// Takes the result of one of `Output.recordCalls`, or a record that was read in another way. The next `step` uses
     /// it.
     package mutating func receive(_ result: RecordResult, atMillis time: Int64) {
         self.advanceClock(toMillis: time)
@@ -60,7 +60,7 @@ extension ControlLoop {
 
     // MARK: Quotas
 
-    /// Takes what the ResourceQuotas of each namespace still allow. The next `apply` uses it.
+    /// Takes what the ResourceQuotas of each namespace still allow. The next `step` uses it.
     package mutating func use(quotaRoom: [String: [ResourceName: Int64]]) {
         guard exchange(&self.cluster.quotaRoom, with: quotaRoom) != quotaRoom, self.hasPools else { return }
         self.outbox.requestCycle()
@@ -70,7 +70,7 @@ extension ControlLoop {
 
     /// Takes all unconfirmed bookings of the extender. Those that it has taken before are ignored.
     ///
-    /// - Returns: Whether a plan could differ from the last one. The next `apply` then runs a cycle.
+    /// - Returns: Whether a plan could differ from the last one. The next `step` then runs a cycle.
     package mutating func receive(_ bookings: [ExtenderBooking], atMillis time: Int64) -> Bool {
         self.advanceClock(toMillis: time)
         guard self.extenderBookings.take(bookings, self.gangs, self.now) else { return false }
@@ -130,7 +130,7 @@ extension ControlLoop {
 
     // MARK: Cleanups
 
-    /// Takes the cluster's other autoscaler, or nil if it has none. The next `apply` uses it.
+    /// Takes the cluster's other autoscaler, or nil if it has none. The next `step` uses it.
     package mutating func use(_ autoscaler: OtherAutoscaler?) {
         self.cleanups.autoscaler = autoscaler
         self.outbox.requestCycle()

@@ -7,7 +7,7 @@ extension ControlLoop {
     /// that has lost a member to it.
     package var isPaused: Bool { self.cluster.isPaused }
 
-    /// The next `apply` acts on it. What a pause ends is forgotten, so the loop decides afresh when it resumes.
+    /// The next `step` acts on it. What a pause ends is forgotten, so the loop decides afresh when it resumes.
     package mutating func use(isPaused: Bool, atMillis time: Int64) {
         guard isPaused != self.isPaused else { return }
         self.advanceClock(toMillis: time)

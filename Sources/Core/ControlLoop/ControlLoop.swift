@@ -5,12 +5,12 @@ public import SchedulingModel
 /// clock, so equal events give equal actions.
 ///
 /// How to use it:
-/// 1. Call `apply(.observed)` with a first list.
-/// 2. Call `apply` for each further event, with the time.
-/// 3. Perform the returned actions and report each result with `.finished`.
-/// 4. Call `apply(.tick)` when `nextDeadlineMillis` has come.
+/// 1. Call `step` with `.observed` and a first list.
+/// 2. Call `step` with each further event, and the time.
+/// 3. Perform the returned `Output`, and report each action's result with `.finished`.
+/// 4. Call `step` with `.tick` when `nextDeadlineMillis` has come.
 ///
-/// After a crash a new loop starts at step 1: it reads the API objects and the stored records.
+/// After a crash a new loop starts at 1: it reads the API objects and the stored records.
 ///
 /// Plans treat a decision (`PodDecision`) as already carried out, until the watch shows its result or a new read shows
 /// that it did not happen. A lost reply never counts as a failure.
@@ -128,23 +128,12 @@ public struct ControlLoop: Sendable {
         return deadlines.min()?.millis
     }
 
-    /// Takes one event, runs a cycle if one is due, and returns the actions to perform now.
-    public mutating func apply(_ event: Event, atMillis time: Int64) -> [Action] { self.apply([event], atMillis: time) }
-
-    /// Takes events that arrived together, in their order.
+    /// Takes events that arrived together, in their order, runs a cycle if one is due, and returns what to do now.
     ///
     /// If `time` is earlier than the time of the last event, the time of the last event is used.
     ///
     /// - Complexity: Recording one watch event is mostly a dictionary write. A cycle plans the whole cluster, except in
     ///   the controller, where it costs what has changed.
-    public mutating func apply(_ events: [Event], atMillis time: Int64) -> [Action] {
-        self.advance(events, atMillis: time)
-        // Only `step` returns these.
-        _ = (self.outbox.take(\.cleanups), self.outbox.take(\.lapsedHolds), self.outbox.take(\.begunMoves))
-        return self.outbox.take(\.actions)
-    }
-
-    /// Like `apply`, but returns the whole output, so that none of the `take…` methods has to be called.
     package mutating func step(_ events: [Event], atMillis time: Int64) -> Output {
         self.advance(events, atMillis: time)
         var output = self.outbox.takeOutput()
@@ -202,19 +191,6 @@ public struct ControlLoop: Sendable {
             }
         }
     }
-
-    /// The actions to perform now for bought nodes. Call it after every `apply`.
-    public mutating func takePoolActions() -> [PoolAction] { self.outbox.take(\.poolActions) }
-
-    /// Audit records of the pod releases that were requested since the last call. An earlier cycle decided each
-    /// release, which then waited for nominations.
-    public mutating func takeReleaseRecords() -> [DecisionRecord] { self.outbox.take(\.decisionRecords) }
-
-    /// What happened to interruption notices since the last call. Call it after every `apply`.
-    public mutating func takeNoticeRecords() -> [NoticeRecord] { self.outbox.take(\.noticeRecords) }
-
-    /// What happened to bought machines since the last call. Call it after every `apply`.
-    public mutating func takeMachineEvents() -> [MachineEvent] { self.outbox.take(\.machineEvents) }
 
     private mutating func note(_ event: Event, _ now: Instant) {
         let reach: ChangeReach? = self.reach(of: event)

@@ -95,7 +95,7 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     package var health = HealthPolicy()
 
     /// Whether a cycle only places and preempts, and leaves the slow work to the caller's other threads
-    /// (`ControlLoop+Background.swift`). If not, each cycle does all the work before `apply` returns.
+    /// (`ControlLoop+Background.swift`). If not, each cycle does all the work before `step` returns.
     package var worksInBackground = false
     /// Whether the caller answers `RecordCall.holds`.
     package var storesHolds = false

@@ -145,11 +145,6 @@ struct Outbox: Sendable {
 
     mutating func takeOutput() -> Output { exchange(&self.output, with: Output()) }
 
-    /// Takes one list of the output, and leaves the others.
-    mutating func take<Item>(_ list: WritableKeyPath<Output, [Item]>) -> [Item] {
-        exchange(&self.output[keyPath: list], with: [])
-    }
-
     mutating func takeStandInDecisions() -> [StandInDecision] { exchange(&self.standInDecisions, with: []) }
 
     mutating func takeCycleRequest() -> ChangeReach? { self.cycleRequest.take() }

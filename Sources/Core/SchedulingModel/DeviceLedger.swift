@@ -28,12 +28,6 @@ public struct DeviceLedger: Hashable, Sendable {
 
     public var idleCount: Int { self.loads.count { $0.isIdle } }
 
-    /// The number of free slots on all devices, regardless of free memory.
-    public var freeSlotCount: Int {
-        let slots = self.pool.slotsPerDevice
-        return self.loads.reduce(0) { $0 + ($1.isTakenWhole ? 0 : max(0, slots - Int($1.clientCount))) }
-    }
-
     // MARK: Choosing
 
     /// Whether one more client of `request` fits on the device at `index`.

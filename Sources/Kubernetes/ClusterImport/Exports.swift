@@ -1,2 +1,2 @@
-// The settings were released as part of this module, so importing it provides them, too.
+// Nearly every user of this module also needs the settings, so importing it provides them, too.
 @_exported public import BerthSettings

@@ -79,7 +79,7 @@ extension ControlLoop {
             number: number, loop: view, isNews: isNews, time: view.lastMillis)
     }
 
-    /// The next `apply` acts on the analysis and publishes it.
+    /// The next `step` acts on the analysis and publishes it.
     package mutating func receive(_ analysis: Analysis) { self.analyses.receive(analysis) }
 
     mutating func publishReceivedAnalysis(_ now: Instant) {

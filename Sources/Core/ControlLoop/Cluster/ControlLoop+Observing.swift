@@ -35,7 +35,7 @@ extension ControlLoop {
     @discardableResult
     mutating func see(_ pod: ObservedPod, _ now: Instant) -> Bool {
         var pod = pod
-        // A program that uses the library can say this only through `isRecreated`.
+        // A caller that does not import its pods can say this only through `isRecreated`.
         if !pod.isRecreated, pod.state.stopCost.ownCause == .unstated { pod.state.stopCost.ownCause = .noController }
         let key = pod.state.key
         let known = self.pods[key]

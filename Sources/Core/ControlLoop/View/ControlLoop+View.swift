@@ -49,10 +49,6 @@ extension ControlLoop: PodLocations {
     /// Gangs that leave all of their nodes because the cloud reclaims one of those nodes.
     package var movingGangs: Set<PodGroupKey> { self.interrupted.movingGangs }
 
-    /// The planner's configuration for finding the pods that would still be pending: no preemption, and no extra
-    /// searches.
-    public var lookingAhead: PlannerConfiguration { self.configuration.planner.forTrials }
-
     /// Whether a notice may be deleted from the cloud's queue: Berth has acted on the notice, has recorded it as a
     /// taint on the node, or has found that it concerns no node of this cluster.
     ///

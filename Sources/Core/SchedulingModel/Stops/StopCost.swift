@@ -13,7 +13,7 @@ package struct StopCost: Hashable, Sendable {
     }
 
     package enum Cause: Hashable, Sendable {
-        /// The pod was not imported: it comes from a program that uses the library, or from a history.
+        /// The pod was not imported: it comes from a simulation or a history.
         case unstated
         case replica
         /// `berth.dev/checkpoint-every`.

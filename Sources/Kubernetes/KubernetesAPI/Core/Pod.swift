@@ -158,10 +158,6 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
 
     public func hash(into hasher: inout Hasher) { hasher.combine(self.storage.fields) }
 
-    /// Whether both pods share the same storage. Equal pods may have separate storage.
-    @available(*, deprecated, message: "use ==, which is as fast for pods that share storage")
-    public func isIdentical(to other: Pod) -> Bool { self.storage === other.storage }
-
     /// Whether the pod exists in a cluster, judged by fields that only a cluster writes. One of them is enough, because
     /// exported objects are often shortened. A manifest written by `kubectl create --dry-run=client` has an empty
     /// status and no creation time.

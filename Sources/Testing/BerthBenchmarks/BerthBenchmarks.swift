@@ -107,50 +107,48 @@ enum BerthBenchmarks {
     /// Runs the openb workload with Berth's policy on the openb cluster, or on a larger one with the same proportions.
     /// Pods arrive until half of the GPUs are in use. Then the next placements are measured, and after them the removal
     /// of random pods.
-    ///
-    /// Work that is done in advance between placements is measured separately.
     private static func openbPlacement(nodes: Int) {
         // The full cluster holds about 6.5 pods per node, of which half are placed before the measurement.
         let measured = min(20_000, nodes)
         let fill = nodes * 13 / 4
-        let snapshot = ClusterSnapshot(
-            nodes: Worlds.openbNodes(nodes), pods: Worlds.openbPods(fill + measured, seed: 11))
-        var placer = OnlinePlacer(SolverState(snapshot))
-        for pod in 0..<fill {
-            placer.planIfDue(for: pod)
-            _ = placer.place(pod)
-        }
-        var planning: [Int64] = []
-        var samples: [Int64] = []
-        samples.reserveCapacity(measured)
-        for pod in fill..<fill + measured {
-            let isDue = placer.isPlanDue
-            let time = Self.nanoseconds { placer.planIfDue(for: pod) }
-            if isDue { planning.append(time) }
-            samples.append(Self.nanoseconds { _ = placer.place(pod) })
+        var state: SolverState = Self.openbCluster(nodes: nodes, running: fill, waiting: measured)
+        let samples: [Int64] = (fill..<fill + measured).map { pod in
+            Self.nanoseconds { if let candidate = state.bestNode(for: pod) { state.assume(pod, candidate) } }
         }
         Self.report("openb-place-one-pod", size: nodes, samples: samples)
-        Self.report("openb-plan-ahead", size: nodes, samples: planning)
         var generator = SeededGenerator(seed: 5)
+        var seen: Set<Int> = []
         let released = (0..<measured).map { _ in generator.int(in: 0...fill - 1) }.filter {
-            placer.state.node(of: $0) != nil
+            state.node(of: $0) != nil && seen.insert($0).inserted
         }
         Self.report(
             "openb-release-one-pod", size: nodes,
-            samples: released.map { pod in Self.nanoseconds { placer.release(pod) } })
+            samples: released.map { pod in Self.nanoseconds { state.release(pod) } })
+    }
+
+    /// A cluster in which the first pods are bound. They arrive in eight rounds, because the solver learns which pods to
+    /// expect only from bound ones.
+    private static func openbCluster(nodes: Int, running: Int, waiting: Int) -> SolverState {
+        var snapshot = ClusterSnapshot(
+            nodes: Worlds.openbNodes(nodes), pods: Worlds.openbPods(running + waiting, seed: 11))
+        for round in 0..<8 {
+            var state: SolverState = SolverState(snapshot)
+            var pods: [PodState] = snapshot.pods
+            for pod in running * round / 8..<running * (round + 1) / 8 {
+                guard let candidate = state.bestNode(for: pod) else { continue }
+                state.assume(pod, candidate)
+                pods[pod].schedulingPhase = .bound(snapshot.nodes[candidate.node].name)
+                pods[pod].knownDevices = state.devices(of: pod)
+            }
+            snapshot = ClusterSnapshot(nodes: snapshot.nodes, pods: pods)
+        }
+        return SolverState(snapshot)
     }
 
     /// Repeats the same placements without other work in between, for profilers and for counting instructions.
     private static func openbHotPath(nodes: Int, rounds: Int) {
         let (fill, measured) = (nodes * 13 / 4, nodes)
-        let snapshot = ClusterSnapshot(
-            nodes: Worlds.openbNodes(nodes), pods: Worlds.openbPods(fill + measured, seed: 11))
-        var placer = OnlinePlacer(SolverState(snapshot))
-        for pod in 0..<fill {
-            placer.planIfDue(for: pod)
-            _ = placer.place(pod)
-        }
-        var state = placer.state
+        var state: SolverState = Self.openbCluster(nodes: nodes, running: fill, waiting: measured)
         let start = state.checkpoint
         var samples: [Int64] = []
         for _ in 0..<rounds {

@@ -10,14 +10,16 @@ enum ExtenderWorld {
         let bound = Worlds.boundPods(pods * 3 / 4, nodes: nodes)
         let pending = Worlds.pods(500, seed: 21, prefix: "waiting").filter { !$0.deviceRequests.isEmpty }
         let extender = SchedulerExtender()
-        var loop = ControlLoop()
+        var configuration: ControlLoopConfiguration = .controllerDefaults
+        // Nothing answers the loop's calls here.
+        (configuration.servesExtender, configuration.storesHolds) = (true, false)
+        var loop: ControlLoop = ControlLoop(configuration: configuration)
         let observed = (bound + pending).map {
             ObservedPod(state: $0, uid: "uid-\($0.key.name)", version: 1, mechanism: .scheduler)
         }
         let cluster = ObservedCluster(nodes: Worlds.nodes(nodes), pods: observed, topology: Worlds.topology)
-        _ = loop.apply(.observed(cluster), atMillis: 0)
-        _ = loop.apply(.tick, atMillis: 1000)
-        guard let plan = loop.published else { return }
+        _ = loop.step([.leadershipGained, .observed(cluster)], atMillis: 0)
+        guard let plan = loop.placements else { preconditionFailure("the loop has run no cycle") }
         let uids = Dictionary(uniqueKeysWithValues: observed.map { ($0.state.key, $0.uid) })
         BerthBenchmarks.report(
             "extender-publish", size: nodes,

@@ -1,4 +1,4 @@
-@_spi(Benchmarks) import SchedulingCycle
+import SchedulingCycle
 import SchedulingModel
 
 /// Measures the search for the moves that give a gang the fewest racks.
@@ -25,8 +25,16 @@ enum MoveBenchmark {
                 pods.append(pod)
             }
         }
-        let search = Planner().moveSearch(
-            for: gang.key, in: ClusterSnapshot(nodes: nodes, pods: pods, groups: groups, topology: Worlds.topology))
+        let snapshot: ClusterSnapshot = ClusterSnapshot(
+            nodes: nodes, pods: pods, groups: groups, topology: Worlds.topology)
+        let planner: Planner = Planner()
+        var compiled: CompiledCluster = CompiledCluster()
+        let plan: Plan = planner.unverifiedPlan(snapshot, on: &compiled)
+        // Every job may move.
+        func search() -> Int {
+            var search = MoveSearch(compiled, after: plan, avoidingSpot: [], planner.configuration, atSeconds: 1)
+            return search.move(for: gang.key) { _ in true }?.steps.count ?? 0
+        }
         var movedCount = 0
         BerthBenchmarks.report(
             "moves-for-\(members)x8", size: count,
