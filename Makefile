@@ -45,6 +45,8 @@ test: setup ## build and pass the tests (ONLY=ControlLoopTests builds just these
 test-core: ## the tests of the pure modules, which build no foreign module
 	@$(MAKE) --no-print-directory test ONLY='$(CORE_TESTS)'
 
+transcripts seeds test-fresh-seeds: export BERTH_NO_OPENB = 1
+
 transcripts: ## run the control loop's scenarios, with the smallest build (FILTER=text selects files by name)
 	$(SWIFT) build $(DEBUG_FLAGS) --product berth-loop
 	@cd Tests/ControlLoopTests/Scenarios && files=$$(ls *.txt | grep -iE -e '$(or $(notdir $(FILTER)),.)') || \

@@ -181,8 +181,8 @@ let package = Package(
         module(
             "TraceReplay", on: .app,
             imports: [
-                "CapacityPlanner", "ControlLoop", "KubernetesAPI", "PlacementSolver", "SchedulingCycle",
-                "SchedulingModel", "ServingAdvisor",
+                "CapacityPlanner", "ControlLoop", "KubernetesAPI", "SchedulingCycle", "SchedulingModel",
+                "ServingAdvisor",
             ]),
         module(
             "TraceRuns", on: .app,
@@ -200,10 +200,10 @@ let package = Package(
         executable(
             "Berth", on: .app,
             imports: [
-                "Advising", "AuditLog", "CBuildInfo", "ChaosBatches", "ClusterHistory", "ClusterImport", "CommandIO",
+                "Advising", "AuditLog", "CBuildInfo", "ClusterHistory", "ClusterImport", "CommandIO",
                 "Comparing", "Controller", "ControllerServices", "HTTPServing", "HTTPTransport", "Inspection",
                 "KubernetesAPI", "KubernetesClient", "Operating", "Primitives", "SchedulingModel", "Services",
-                "ServingAdvisor", "TraceReplay", "TraceRuns", "Uninstalling",
+                "ServingAdvisor", "TraceRuns", "Uninstalling",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ]),
 
@@ -224,10 +224,17 @@ let package = Package(
         module(
             "LoopTranscripts", on: .testing,
             imports: ["ControlLoop", "ScenarioSupport", "SchedulingCycle", "SchedulingModel"]),
+        module(
+            "OpenbReplay", on: .testing,
+            imports: [
+                "CommandIO", "ControlLoop", "PlacementSolver", "PlanReport", "SchedulingCycle", "SchedulingModel",
+                "TraceReplay", "TraceRuns",
+            ]),
         executable(
             "LoopCommand", on: .testing,
             imports: [
-                "ChaosBatches", "LoopTranscripts", .product(name: "ArgumentParser", package: "swift-argument-parser"),
+                "ChaosBatches", "CommandIO", "LoopTranscripts", "OpenbReplay",
+                .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ]),
         module("BenchmarkSupport", on: .testing),
         executable(
@@ -264,7 +271,7 @@ let package = Package(
                 "Advising", "AuditLog", "Berth", "BerthSettings", "ClusterHistory", "ClusterImport", "CommandIO",
                 "Comparing", "ControlLoop", "Controller", "ControllerServices", "FakeAPIServerCommand",
                 "FakeKubernetesAPI", "HTTPServing", "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient",
-                "LoopImport", "PlacementVerifier", "PlanReport", "PrometheusClient", "SchedulerExtender",
+                "LoopImport", "OpenbReplay", "PlacementVerifier", "PlanReport", "PrometheusClient", "SchedulerExtender",
                 "SchedulingCycle", "SchedulingModel", "ServingAdvisor", "TestSupport", "TraceReplay", "TraceRuns",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ], exclude: ["KubeScheduler", "SavedInputs"]),
@@ -381,6 +388,12 @@ if Context.environment["BERTH_STATIC_RUNTIME"] == "1", let berth = package.targe
 
 // `BERTH_NO_BENCHMARKS=1` leaves out the benchmarks, because SwiftPM builds every target for the tests.
 if Context.environment["BERTH_NO_BENCHMARKS"] == "1" { package.targets.removeAll { $0.name.contains("Benchmark") } }
+
+// `BERTH_NO_OPENB=1` builds `berth-loop` without `openb`, whose readers of files need most of the modules outside the core.
+if Context.environment["BERTH_NO_OPENB"] == "1", let loop = package.targets.first(where: { $0.name == "LoopCommand" }) {
+    loop.dependencies = ["ChaosBatches", "LoopTranscripts", .product(name: "ArgumentParser", package: "swift-argument-parser")]
+    loop.swiftSettings = strict + [.define("WITHOUT_OPENB")]
+}
 
 // `BERTH_TARGETS="ControlLoopTests Simulation"` reduces the package to these targets and what they import. SwiftPM links
 // all tests into one program, so this is the only way to run a module's tests without building every other module.

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Replays the openb traces with Berth's policy and prints the quality table of docs/benchmarks.md.
 
-usage: bench_openb.py BERTH TRACES [SEEDS] [TRACE ...]
+usage: bench_openb.py BERTH_LOOP TRACES [SEEDS] [TRACE ...]
 
-BERTH is the release executable, TRACES the folder with the node and pod lists, arrivals/ and published_results.csv, SEEDS a
+BERTH_LOOP is an optimised `berth-loop`, TRACES the folder with the node and pod lists, arrivals/ and published_results.csv, SEEDS a
 comma-separated list (42-51 if missing). FGD's figures are the published ones; first fit, Berth and the proven bound are
 replayed. Figures are GPUs unallocated at 100 % arrived, in percent, mean over the seeds. Nothing is installed: plain Python 3.
 MECHANISM=gate puts the pods behind Berth's gate.
@@ -19,9 +19,9 @@ import sys
 
 
 def replay(job):
-    berth, folder, trace, seed, policy = job
+    program, folder, trace, seed, policy = job
     command = [
-        berth, "simulate", "openb", "--policy", policy, "--seed", str(seed), "-o", "json",
+        program, "openb", "--policy", policy, "--seed", str(seed), "-o", "json",
         "--nodes", f"{folder}/openb_node_list_gpu_node.csv", "--pods", f"{folder}/openb_pod_list_{trace}.csv",
         "--arrivals", f"{folder}/arrivals/{trace}_pods.csv.gz", "--noderank", f"{folder}/arrivals/{trace}_noderank.csv.gz",
     ]
@@ -31,7 +31,7 @@ def replay(job):
 
 
 def main():
-    berth, folder = sys.argv[1:3]
+    program, folder = sys.argv[1:3]
     seeds = [int(seed) for seed in sys.argv[3].split(",")] if len(sys.argv) > 3 else list(range(42, 52))
     published = {}
     with open(pathlib.Path(folder) / "published_results.csv") as file:
@@ -43,7 +43,7 @@ def main():
     print("| trace | first fit | FGD | Berth | proven bound | closed |\n|---|--:|--:|--:|--:|--:|")
     with concurrent.futures.ThreadPoolExecutor(2) as pool:
         for trace in traces:
-            jobs = [(berth, folder, trace, seed, policy) for policy in ("first-fit", "berth") for seed in seeds]
+            jobs = [(program, folder, trace, seed, policy) for policy in ("first-fit", "berth") for seed in seeds]
             results = list(pool.map(replay, jobs))
             first_fit = statistics.mean(result[0] for result in results[:len(seeds)])
             bound = statistics.mean(result[1] for result in results[:len(seeds)])

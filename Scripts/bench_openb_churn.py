@@ -52,7 +52,7 @@ def replay(options: argparse.Namespace, world: World, seed: int) -> Figures:
     if world.pods == "whole":
         pods = [pod | {"gpu_milli": "1000"} for pod in pods]
     with tempfile.TemporaryDirectory() as folder:
-        command = [options.berth, "simulate", "openb", "--load", str(world.load), "--seed", str(seed), "-o", "json",
+        command = [options.berth_loop, "openb", "--load", str(world.load), "--seed", str(seed), "-o", "json",
                    "--nodes", write(pathlib.Path(folder, "nodes.csv"), nodes),
                    "--pods", write(pathlib.Path(folder, "pods.csv"), pods)]
         figures: Figures = json.loads(subprocess.check_output(command))["policies"]
@@ -67,7 +67,7 @@ def cell(runs: list[Figures], policy: str) -> str:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("berth", help="an optimised executable")
+    parser.add_argument("berth_loop", help="an optimised berth-loop")
     parser.add_argument("traces", type=pathlib.Path, help="the folder with openb's node and pod lists")
     parser.add_argument("--trace", default="default")
     parser.add_argument("--nodes", type=int, default=40)

@@ -23,7 +23,7 @@ def replay(options: argparse.Namespace, trace: str, size: int, seed: int) -> lis
         nodes.write("\n".join([header, *random.Random(seed).sample(rows, size), ""]))
         nodes.flush()
         command = [
-            options.berth, "simulate", "openb", "--seed", str(seed), "-o", "json", "--nodes", nodes.name,
+            options.berth_loop, "openb", "--seed", str(seed), "-o", "json", "--nodes", nodes.name,
             "--pods", str(options.traces / f"openb_pod_list_{trace}.csv"), "--policy"]
         reports = [json.loads(subprocess.check_output([*command, policy])) for policy in POLICIES]
     # In a small cluster one pod can take the demand past 100 %.
@@ -33,7 +33,7 @@ def replay(options: argparse.Namespace, trace: str, size: int, seed: int) -> lis
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("berth", help="an optimised executable")
+    parser.add_argument("berth_loop", help="an optimised berth-loop")
     parser.add_argument("traces", type=pathlib.Path, help="the folder of the openb traces")
     parser.add_argument("--only", nargs="+", default=["default", "cpu250", "gpushare60", "gpuspec33", "multigpu30"])
     parser.add_argument("--sizes", nargs="+", type=int, default=[16, 32, 64, 128])

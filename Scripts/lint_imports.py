@@ -27,13 +27,11 @@ MODULES = {
     "CloudProviders": {"SchedulingModel", "NodeOrders", "HTTPTransport", "Digests", "KubernetesAPI", "KubernetesClient", "BerthSettings",
                        "Primitives", "FoundationEssentials"},
     "Simulation": {"Core"},
-    # For `berth simulate chaos`.
-    "Berth": FLOORS["App"] | {"ChaosBatches"},
-    # `berth-loop` must build quickly.
+    # Without `openb`, `berth-loop` must build quickly.
     "ChaosBatches": {"Core", "Outside", "Simulation"},
     "LoopTranscripts": {"Core", "Foundation", "ScenarioSupport"},
     "ScenarioSupport": {"SchedulingModel"},
-    "LoopCommand": {"Outside", "ChaosBatches", "LoopTranscripts"},
+    "LoopCommand": {"Outside", "ChaosBatches", "LoopTranscripts", "CommandIO", "OpenbReplay"},
 }
 
 

@@ -1,9 +1,9 @@
 import Foundation
 import TestSupport
 import Testing
-import TraceReplay
+import TraceRuns
 
-@testable import TraceRuns
+@testable import OpenbReplay
 
 /// The published traces are not in the repository. `BERTH_OPENB` names their folder, as `TRACES` does for `make bench-openb`.
 private let openbFolder: String = ProcessInfo.processInfo.environment["BERTH_OPENB"] ?? ""

@@ -4,13 +4,12 @@ import Foundation
 import LoopImport
 import TestSupport
 import Testing
-import TraceReplay
 
 @testable import CommandIO
-@testable import TraceRuns
+@testable import OpenbReplay
 
-/// `berth simulate openb` from files to text.
-@Suite("berth simulate openb")
+/// `berth-loop openb` from files to text.
+@Suite("berth-loop openb")
 struct OpenbRunTests {
     private let folder: URL
 

@@ -1,6 +1,5 @@
 import Foundation
 import Testing
-import TraceReplay
 
 @testable import CommandIO
 @testable import TraceRuns
@@ -12,7 +11,10 @@ struct SpotTraceTests {
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(at: folder) }
         for (name, text) in files { try Data(text.utf8).write(to: folder.appendingPathComponent(name)) }
-        return SpotRun(folder: folder.path, policy: .berth, seed: 1, terms: .init(), output: .json).respond()
+        let error: InputError = try #require(throws: InputError.self) {
+            try SpotTraceFolder(path: folder.path).capacities(of: ["a"])
+        }
+        return TraceFile.response(to: error)
     }
 
     @Test(
@@ -29,18 +31,12 @@ struct SpotTraceTests {
             (#"{"metadata": {"gap_seconds": 600}, "data": []}"#, "found no data"),
         ])
     func badTraces(text: String, message: String) throws {
-        let response = try self.respond(["availability-1node-a.json": text])
+        let response = try self.respond(["a.json": text])
         #expect(response.status == .badInput)
-        #expect(response.standardError.contains("availability-1node-a.json: found"))
+        #expect(response.standardError.contains("a.json: found"))
         #expect(response.standardError.contains(message))
     }
 
-    @Test("a trace that is too short for any job says so")
-    func short() throws {
-        let response = try self.respond(["a.json": #"{"metadata": {"gap_seconds": 600}, "data": [1, 1]}"#])
-        #expect(response.standardError.contains("has no jobs"))
-    }
-
-    @Test("a folder without traces has neither a market nor jobs")
+    @Test("a folder without traces is refused")
     func noTraces() throws { #expect(try self.respond(["README.yaml": ""]).status == .badInput) }
 }

@@ -18,7 +18,7 @@ struct ChaosTests {
     @Test("every rule holds under faults", arguments: Sample.first(2, of: UInt64(1)...20))
     func holds(seed: UInt64) {
         let outcome = ChaosRun.run(seed: seed)
-        #expect(outcome.finding == nil, "berth simulate chaos --seeds 1 --from \(seed) --trace")
+        #expect(outcome.finding == nil, "berth-loop seeds --seeds 1 --from \(seed) --trace")
     }
 }
 

@@ -24,7 +24,7 @@ struct WorldPartTests {
             options.scene = Scene(seed: seed)
             guard options.scene != nil else { continue }
             let outcome: ChaosOutcome = ChaosRun.run(seed: seed, options: options)
-            #expect(outcome.finding == nil, "berth simulate chaos --seeds 1 --from \(seed) --trace")
+            #expect(outcome.finding == nil, "berth-loop seeds --seeds 1 --from \(seed) --trace")
             census.add(outcome.census)
         }
         #expect(missing == [])

@@ -5,8 +5,5 @@ struct SimulateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "simulate",
         abstract: "Replays recorded workloads on a simulated cluster.",
-        subcommands: [
-            SimulateJobsCommand.self, SimulateServicesCommand.self, SimulateOpenbCommand.self, SimulateSpotCommand.self,
-            SimulateChaosCommand.self,
-        ])
+        subcommands: [SimulateJobsCommand.self, SimulateServicesCommand.self])
 }

@@ -1,9 +1,9 @@
-import PlanReport
+package import PlanReport
 import TraceReplay
 
 extension ReportValue {
     /// Rounded to four decimals, to keep the text short.
-    static func rounded(_ value: Double) -> ReportValue { .number((value * 10_000).rounded() / 10_000) }
+    package static func rounded(_ value: Double) -> ReportValue { .number((value * 10_000).rounded() / 10_000) }
 }
 
 extension JobFigures {

@@ -3,39 +3,12 @@ import KubernetesAPI
 import TraceReplay
 
 /// Reads a folder of spot traces: `{"metadata": {"gap_seconds": S}, "data": [n0, n1, …]}`, with one file for each zone.
-///
-/// Files whose names differ only after `node-` are zones of one market and are replayed together.
 struct SpotTraceFolder: Sendable {
     let path: String
 
     private struct File {
         var gapSeconds: Int64
         var capacity: [Int]
-    }
-
-    /// Sorted by name.
-    func markets() throws(InputError) -> [SpotMarket] {
-        var families: [String: [(zone: SpotMarket.Zone, gap: Int64, file: String)]] = [:]
-        for file in try InputFile.paths(at: self.path) where file.hasSuffix(".json") {
-            let trace = try Self.read(file)
-            let name = String((file.split(separator: "/").last ?? "").dropLast(".json".count))
-            let parts = name.split(separator: "-", omittingEmptySubsequences: false)
-            let cut = (parts.firstIndex { $0.hasSuffix("node") } ?? parts.count - 1) + 1
-            let (family, zone) = (parts[..<cut].joined(separator: "-"), parts[cut...].joined(separator: "-"))
-            families[family, default: []].append(
-                (.init(name: zone.isEmpty ? name : zone, capacity: trace.capacity), trace.gapSeconds, file))
-        }
-        guard !families.isEmpty else { throw InputError(path: self.path, found: "no .json file", expected: "traces") }
-        var markets: [SpotMarket] = []
-        for (name, zones) in families.sorted(by: { $0.key < $1.key }) {
-            if let other = zones.first(where: { $0.gap != zones[0].gap }) {
-                throw InputError(
-                    path: other.file, found: "a tick of \(other.gap) s",
-                    expected: "\(zones[0].gap) s, as \(zones[0].file)")
-            }
-            markets.append(SpotMarket(name: name, zones: zones.map(\.zone), secondsPerTick: zones[0].gap))
-        }
-        return markets
     }
 
     /// The traces of these zones, each from the file that is named after it.

@@ -1,15 +1,15 @@
-import CommandIO
+package import CommandIO
 import FoundationEssentials
 import KubernetesAPI
 import TraceReplay
 
 /// Reads and writes the files of a replay.
-enum TraceFile {
+package enum TraceFile {
     /// The largest unpacked size of a gzipped trace, in bytes. Traces are small, so a larger file is not a trace.
     private static let largestSize = 256 << 20
 
     /// The text of a plain or gzipped file, in any common encoding.
-    static func text(at path: String) throws(InputError) -> String {
+    package static func text(at path: String) throws(InputError) -> String {
         let bytes = try InputFile.bytes(readingFrom: path)
         let plain = GzipReader.isGzip(bytes) ? try GzipReader.unpack(bytes, file: path, limit: Self.largestSize) : bytes
         // Newer spreadsheets are zip archives, and older ones compound files.
@@ -45,7 +45,7 @@ enum TraceFile {
         if !FileManager.default.isWritableFile(atPath: path) { try Self.write([], to: path) }
     }
 
-    static func write(_ bytes: some Sequence<UInt8>, to path: String) throws(InputError) {
+    package static func write(_ bytes: some Sequence<UInt8>, to path: String) throws(InputError) {
         do {
             try Data(bytes).write(to: URL(filePath: path))
         } catch {
@@ -54,7 +54,7 @@ enum TraceFile {
     }
 
     /// Tells bad input from faults of Berth.
-    static func response(to error: any Error) -> CommandResponse {
+    package static func response(to error: any Error) -> CommandResponse {
         error is InputError || error is TraceError
             ? .failed(.badInput, ["error: \(error)"])
             : .failed(.internalError, ["internal error, please report it: \(error)"])

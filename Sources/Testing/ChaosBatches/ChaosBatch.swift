@@ -3,7 +3,7 @@ import FoundationEssentials
 import SchedulingModel
 import Simulation
 
-/// A range of seeds with the options of their worlds, for `berth simulate chaos` and `berth-loop seeds`.
+/// A range of seeds with the options of their worlds, for `berth-loop seeds`.
 package struct ChaosBatch: ParsableArguments {
     @Option(help: "Number of seeds.")
     var seeds: UInt64 = 100

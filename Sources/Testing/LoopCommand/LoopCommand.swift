@@ -3,13 +3,22 @@ import ChaosBatches
 import Foundation
 import LoopTranscripts
 
-/// `berth-loop`: tests the control loop. It imports few modules, so that it builds quickly after an edit of the loop.
+/// `berth-loop`: tests the control loop. Without `openb` it imports few modules, and builds quickly after an edit of the loop.
 @main
 struct LoopCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "berth-loop", abstract: "Tests the control loop with simulated clusters and transcripts.",
-        discussion: "Exit codes: 0 all passed, 3 a seed or transcript failed, 64 usage.",
-        subcommands: [Seeds.self, Transcripts.self])
+        commandName: "berth-loop", abstract: "Tests the control loop with simulated clusters, transcripts and traces.",
+        discussion: """
+            `make seeds` and `make transcripts` build this program without the subcommand openb, which is quicker.
+
+            Exit codes: 0 all passed, 3 a seed or transcript failed, 64 usage.
+            """, subcommands: Self.subcommands)
+
+    #if WITHOUT_OPENB
+    private static let subcommands: [any ParsableCommand.Type] = [Seeds.self, Transcripts.self]
+    #else
+    private static let subcommands: [any ParsableCommand.Type] = [Seeds.self, Transcripts.self, OpenbCommand.self]
+    #endif
 
     private static let failed: ExitCode = ExitCode(3)
 
@@ -18,7 +27,11 @@ struct LoopCommand: ParsableCommand {
 
     struct Seeds: ParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "Runs simulated clusters with faults, as `berth simulate chaos` does.")
+            abstract: "Runs the control loop in small simulated clusters with faults, and checks its guarantees.",
+            discussion: """
+                Each seed is a separate cluster with a virtual clock. For a seed that breaks a rule, the command that
+                replays it is printed. docs/designs/simulation.md lists the faults and the rules.
+                """)
 
         @OptionGroup var batch: ChaosBatch
 

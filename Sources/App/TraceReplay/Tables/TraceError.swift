@@ -7,6 +7,10 @@ public struct TraceError: Error, Hashable, Sendable, CustomStringConvertible {
     public let found: String
     public let expected: String
 
+    package init(file: String, line: Int, field: String?, found: String, expected: String) {
+        (self.file, self.line, self.field, self.found, self.expected) = (file, line, field, found, expected)
+    }
+
     public var description: String {
         let place = "\(self.file), line \(self.line)" + (self.field.map { ", \($0)" } ?? "")
         return "\(place): found \(self.found), expected \(self.expected)"

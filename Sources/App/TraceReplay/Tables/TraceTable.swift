@@ -1,5 +1,5 @@
 /// A table with a header. Column names may be in any letter case. A repeated header, as in joined files, is left out.
-struct TraceTable {
+package struct TraceTable {
     let file: String
     /// The names of the columns, in lower case.
     private let header: TableRows.Row
@@ -9,9 +9,9 @@ struct TraceTable {
     /// The columns in which `7.200` may be more than a thousand, as spreadsheets write it where they use semicolons.
     private var groupedColumns: Set<String> = []
 
-    var rowCount: Int { self.rows.count }
+    package var rowCount: Int { self.rows.count }
 
-    init(file: String, text: String) throws(TraceError) {
+    package init(file: String, text: String) throws(TraceError) {
         var rows = TableRows(text)
         guard let first = rows.next() else {
             throw TraceError(file: file, line: 1, field: nil, found: "an empty file", expected: "a header and rows")
@@ -79,9 +79,9 @@ struct TraceTable {
 
     var columns: [String] { self.header.cells }
 
-    func hasColumn(_ name: String) -> Bool { self.header.cells.contains(name) }
+    package func hasColumn(_ name: String) -> Bool { self.header.cells.contains(name) }
 
-    func text(_ name: String, row: Int) throws(TraceError) -> String {
+    package func text(_ name: String, row: Int) throws(TraceError) -> String {
         guard let column = self.header.cells.firstIndex(of: name) else {
             throw self.missing(name, expected: "a column of this name")
         }
@@ -95,7 +95,7 @@ struct TraceTable {
     }
 
     /// Also reads `8.0` and `8,0`, as spreadsheets write whole numbers.
-    func number(_ name: String, row: Int, in range: ClosedRange<Int> = 0...Int(Int32.max)) throws(TraceError) -> Int {
+    package func number(_ name: String, row: Int, in range: ClosedRange<Int> = 0...Int(Int32.max)) throws(TraceError) -> Int {
         let text = try self.text(name, row: row)
         guard let number = self.decimal(text, in: name).flatMap(Int.init(exactly:)), range.contains(number) else {
             throw self.error(

@@ -1,5 +1,4 @@
 import PlanReport
-import TraceReplay
 
 /// The output of a replay of the openb trace.
 struct OpenbReport {

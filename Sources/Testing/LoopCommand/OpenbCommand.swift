@@ -1,9 +1,10 @@
+#if !WITHOUT_OPENB
 import ArgumentParser
 import CommandIO
-import TraceRuns
+import OpenbReplay
 
-/// `berth simulate openb`: parses the arguments. `OpenbRun` does the work.
-struct SimulateOpenbCommand: ParsableCommand {
+/// `berth-loop openb`: parses the arguments. `OpenbRun` does the work.
+struct OpenbCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "openb",
         abstract: "Places the pods of the openb GPU trace one by one, and reports how many GPUs stay unallocated.",
@@ -11,12 +12,12 @@ struct SimulateOpenbCommand: ParsableCommand {
             Follows the benchmark of Weng et al. (ATC 2023): every pod that fits is placed, and no pod ends or moves.
             With --load, pods come and go, and the report compares the GPUs that each policy occupies and refuses.
 
-              berth simulate openb --nodes nodes.csv --pods pods.csv --seed 42
-              berth simulate openb --nodes nodes.csv --pods pods.csv --load 60
-              berth simulate openb --nodes nodes.csv --pods pods.csv --arrivals pods.csv.gz --noderank rank.csv.gz -o json
+              berth-loop openb --nodes nodes.csv --pods pods.csv --seed 42
+              berth-loop openb --nodes nodes.csv --pods pods.csv --load 60
+              berth-loop openb --nodes nodes.csv --pods pods.csv --arrivals pods.csv.gz --noderank rank.csv.gz -o json
 
             Exit codes: 0 done, 64 usage, 65 bad input, 70 internal.
-            """, shouldDisplay: false)
+            """)
 
     @Option(help: "The cluster: a table with sn, cpu_milli, memory_mib, gpu and model. Plain or gzip.")
     var nodes: String
@@ -79,17 +80,24 @@ struct SimulateOpenbCommand: ParsableCommand {
             let run = ChurnRun(
                 nodes: self.nodes, pods: self.pods, loadPercent: load, seed: self.seed, mechanism: self.mechanism,
                 output: self.output)
-            throw Terminal.write(run.respond())
+            throw Self.write(run.respond())
         }
         let run = OpenbRun(
             nodes: self.nodes, pods: self.pods, arrivals: self.arrivals, nodeRanks: self.noderank, seed: self.seed,
             policy: self.policy, placements: self.placements, provesBound: self.bound, mechanism: self.mechanism,
             output: self.output)
-        let response = run.respond()
-        throw Terminal.write(response)
+        throw Self.write(run.respond())
+    }
+
+    private static func write(_ response: CommandResponse) -> ExitCode {
+        Terminal.writeError(response.standardError)
+        return ExitCode((Terminal.writeOutput(response.standardOutput) ? response.status : .internalError).rawValue)
     }
 }
 
 extension OpenbRun.Policy: ExpressibleByArgument {}
 
 extension OpenbRun.Mechanism: ExpressibleByArgument {}
+
+extension OutputFormat: ExpressibleByArgument {}
+#endif

@@ -1,4 +1,5 @@
 import SchedulingModel
+package import TraceReplay
 
 /// GPU pods that come and go. Their requests and lifetimes are drawn independently from a trace.
 package struct ChurnStream: Sendable {

@@ -1,3 +1,5 @@
+public import TraceReplay
+
 /// The openb benchmark: a cluster and a list of pods.
 ///
 /// - SeeAlso: Weng et al., "Beware of Fragmentation: Scheduling GPU-Sharing Workloads with Fragmentation Gradient

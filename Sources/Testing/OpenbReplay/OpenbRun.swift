@@ -1,8 +1,9 @@
 package import CommandIO
 import PlanReport
 import TraceReplay
+import TraceRuns
 
-/// Runs `berth simulate openb`: reads the trace files and returns the text to print.
+/// Runs `berth-loop openb`: reads the trace files and returns the text to print.
 package struct OpenbRun: Sendable {
     package enum Policy: String, CaseIterable, Sendable {
         case berth

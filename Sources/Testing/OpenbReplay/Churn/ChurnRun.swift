@@ -1,8 +1,9 @@
 package import CommandIO
 import PlanReport
 import TraceReplay
+import TraceRuns
 
-/// Runs `berth simulate openb --load`: every policy packs the same pods, which come and go.
+/// Runs `berth-loop openb --load`: every policy packs the same pods, which come and go.
 package struct ChurnRun: Sendable {
     private typealias Row = (policy: String, figures: ChurnFigures)
 

@@ -1,4 +1,5 @@
 import SchedulingModel
+public import TraceReplay
 
 /// The order in which the pods of a trace arrive, and the order of preference among equal nodes.
 public struct ArrivalSequence: Sendable, Hashable {
