@@ -173,7 +173,7 @@ let package = Package(
             "ControllerServices", on: .app,
             imports: [
                 "AdmissionWebhook", "BerthSettings", "CZlib", "CloudProviders", "ClusterHistory", "ClusterImport",
-                "CommandIO", "ControlLoop", "Controller",
+                "ClusterReading", "CommandIO", "ControlLoop", "Controller",
                 "ExtenderDecisions", "GPUUsage", "HTTPServing", "HTTPTransport", "KubernetesAPI", "KubernetesClient",
                 "PlanPage", "PlanReport", "Primitives", "PrometheusClient", "SchedulerExtender", "SchedulingModel",
                 "Services",
@@ -236,6 +236,7 @@ let package = Package(
                 "ChaosBatches", "CommandIO", "LoopTranscripts", "OpenbReplay",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ]),
+        module("SimulatedProvider", on: .testing, imports: ["CloudProviders", "SchedulingModel"]),
         module("BenchmarkSupport", on: .testing),
         executable(
             "BerthBenchmarks", on: .testing,
@@ -289,7 +290,7 @@ let package = Package(
             "CloudProvidersTests",
             imports: [
                 "CloudProviders", "ClusterImport", "FakeKubernetesAPI", "HTTPTransport", "KubernetesAPI",
-                "KubernetesClient", "SchedulingModel",
+                "KubernetesClient", "SchedulingModel", "SimulatedProvider",
             ]),
         tests("ClusterImportTests", imports: ["ClusterImport", "KubernetesAPI", "SchedulingModel", "TestSupport"]),
         tests(
@@ -308,9 +309,9 @@ let package = Package(
         tests(
             "ControllerTests",
             imports: [
-                "AuditLog", "CloudProviders", "ClusterImport", "ControlLoop", "Controller", "FakeKubernetesAPI",
-                "HTTPTransport", "KubernetesAPI", "KubernetesClient", "LoopImport", "PlanReport", "SchedulingCycle",
-                "SchedulingModel", "TestSupport",
+                "AuditLog", "CloudProviders", "ClusterImport", "ClusterReading", "ControlLoop", "Controller",
+                "FakeKubernetesAPI", "HTTPTransport", "KubernetesAPI", "KubernetesClient", "LoopImport", "PlanReport",
+                "SchedulingCycle", "SchedulingModel", "SimulatedProvider", "TestSupport",
             ]),
         tests(
             "FakeKubernetesAPITests", imports: ["CEL", "FakeKubernetesAPI", "HTTPTransport", "KubernetesAPI"],
@@ -335,7 +336,7 @@ let package = Package(
             imports: [
                 "CloudProviders", "ClusterImport", "CommandIO", "ControlLoop", "Controller",
                 "FakeKubernetesAPI", "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient", "PlanReport",
-                "SchedulingModel",
+                "SchedulingModel", "SimulatedProvider",
             ]),
         tests(
             "LoopImportTests",

@@ -26,8 +26,6 @@ UNLISTED_KEYS = {"taints": ["value", "timeAdded"], "startupTaints": ["value", "t
 OTHER_FORMS = {"signals": "label"}
 # Maps whose values may be maps of such values again.
 NESTED_MAPS = {"queue.guarantees"}
-# Fields whose value the controller does not read.
-UNREAD_KEYS = {"simulated"}
 # Valid values that must differ from that of a sibling.
 SAMPLES = {"until": "09:00"}
 
@@ -178,9 +176,9 @@ def record(field: Field, keys: list[str], is_closed: bool, given: Json) -> Shape
     shapes: dict[str, Shape] = {}
     for key in sorted({*keys, *sample}):
         member = field.member(key, sample)
-        if key not in UNREAD_KEYS and not member.refusals(WRONG):
+        if not member.refusals(WRONG):
             member = field.member(key, sample | {name: one.sample for name, one in shapes.items()})
-        shapes[key] = Shape({}, {}) if key in UNREAD_KEYS else shape(member)
+        shapes[key] = shape(member)
     schema: Json = {"type": ["object"]}
     if is_closed:
         schema["additionalProperties"] = False

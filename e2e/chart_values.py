@@ -180,7 +180,6 @@ class Checks:
         example = helm.values_from_yaml(manual)
         valid = [example, {"pools": "auto"}, {"queue": {"order": "FAIR", "moves": ""}, "health": {"repair": "on"}},
                  pools(NODE_CLAIMS, CLUSTER_API, REQUESTS), pools(FLEET) | AWS,
-                 pools(FLEET | {"simulated": None}) | AWS,
                  pools(bootSeconds="5m", maxUSDPerHour="$20", minNodes="2", maxNodes="1e1"), pools(maxNodes=0)]
         invalid = [
             {"queue": {"ordr": "fair"}}, {"queue": {"order": "fast"}}, {"pools": "all"}, {"kind": "Other"},

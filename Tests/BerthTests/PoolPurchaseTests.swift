@@ -52,7 +52,8 @@ struct PoolPurchaseTests {
     func spendLimit() {
         let pods = ["a", "b"].map { Manifest.pod($0, gpus: "8", annotations: #"{"berth.dev/pod-group":"g"}"#) }
         let pools = """
-            pools: [{name: p, instanceTypes: [p5.48xlarge], zones: [a], capacityTypes: [on-demand], provider: {simulated: {}}}]
+            pools: [{name: p, instanceTypes: [p5.48xlarge], zones: [a], capacityTypes: [on-demand], provider: {ec2Fleet: {launchTemplateID: lt-1, subnets: {a: s}}}}]
+            aws: {clusterName: test}
             """
         #expect(self.plan(pods, configuration: pools).contains("NoSpendLimit"))
         let text = self.plan(pods, configuration: pools + "\ncapacity: {maxUSDPerHour: 100}", PlanRun.Request())

@@ -1,11 +1,15 @@
 import CloudProviders
 import ClusterImport
+import KubernetesClient
 import SchedulingModel
 import Testing
 
 @Suite("Providers that a configuration names")
 struct NodePoolProvidersTests {
     private let offering = OfferingKey(instanceType: "p4d.24xlarge", zone: "us-east-1a", capacityType: .spot)
+    private let karpenter: RecordedWorld = RecordedWorld()
+    private let claims: ProviderSetting = .nodeClaims(
+        .init(nodeClass: .init(group: "karpenter.kwok.sh", kind: "KWOKNodeClass", name: "default")))
 
     private func pool(_ name: String, _ provider: ProviderSetting?) -> PoolSettings {
         var settings = PoolSettings(name: name, instanceTypes: ["p4d.24xlarge"], zones: ["us-east-1a"])
@@ -22,7 +26,7 @@ struct NodePoolProvidersTests {
         var configuration = BerthConfiguration()
         configuration.aws = AWSSettings(clusterName: "prod", region: "eu-west-1")
         configuration.pools = [
-            self.pool("sim", .simulated), self.pool("shown", nil),
+            self.pool("claims", self.claims), self.pool("shown", nil),
             self.pool("aws", .ec2Fleet(launchTemplateID: "lt-1", subnets: ["us-east-1a": "subnet-a"])),
         ]
         let world = ScriptedWorld([
@@ -32,15 +36,15 @@ struct NodePoolProvidersTests {
             )
         ])
         let keys = ["AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "secret", "AWS_REGION": "us-east-1"]
-        let cloud = SimulatedNodePoolProvider(capacity: [self.offering: 1])
         let providers = await NodePoolProviders(
-            configuration, in: ProviderEnvironment(aws: world.environment(keys), simulated: cloud))
+            configuration, in: ProviderEnvironment(aws: world.environment(keys), kubernetes: self.karpenter.client))
         #expect(providers.problems == [])
-        #expect(providers.pools.map(\.name) == ["aws", "sim"])
-        let bought = try await providers.grow(self.request("sim"))
-        #expect(try await providers.machines(of: "sim") == bought)
-        try await providers.delete(bought.map(\.id), of: "sim")
-        #expect(try await cloud.machines(of: "sim") == [])
+        #expect(providers.pools.map(\.name) == ["aws", "claims"])
+        await #expect(throws: NodePoolError(.inProgress)) { try await providers.grow(self.request("claims")) }
+        let bought: [LaunchedMachine] = try await providers.machines(of: "claims")
+        #expect(bought.count == 1)
+        try await providers.delete(bought.map(\.id), of: "claims")
+        #expect(try await self.karpenter.client.list(RecordedWorld.claims).objects.isEmpty)
         #expect(try await providers.grow(self.request("aws")).first?.providerID == "aws:///us-east-1a/i-1")
         #expect(world.servers == ["https://ec2.eu-west-1.amazonaws.com"])
         await #expect(throws: NodePoolError(.invalid)) { try await providers.grow(self.request("shown")) }
@@ -51,15 +55,14 @@ struct NodePoolProvidersTests {
         var configuration = BerthConfiguration()
         configuration.aws = AWSSettings(clusterName: "prod", noticeQueueURL: "https://sqs.us-east-1.amazonaws.com/1/q")
         configuration.pools = [
-            self.pool("aws", .ec2Fleet(launchTemplateID: "lt-1", subnets: [:])), self.pool("sim", .simulated),
+            self.pool("aws", .ec2Fleet(launchTemplateID: "lt-1", subnets: [:])), self.pool("claims", self.claims),
         ]
         let nowhere = ScriptedWorld().environment(["AWS_EC2_METADATA_DISABLED": "true"])
-        let cloud = SimulatedNodePoolProvider(capacity: [self.offering: 1])
         let providers = await NodePoolProviders(
-            configuration, in: ProviderEnvironment(aws: nowhere, simulated: cloud))
+            configuration, in: ProviderEnvironment(aws: nowhere, kubernetes: self.karpenter.client))
         await #expect(throws: NodePoolError(.denied)) { try await providers.grow(self.request("aws")) }
         #expect(providers.problems.count == 2)
-        #expect(try await providers.grow(self.request("sim")).count == 1)
+        await #expect(throws: NodePoolError(.inProgress)) { try await providers.grow(self.request("claims")) }
         let (completed, problems) = await providers.completing(configuration)
         #expect(completed == configuration)
         #expect(problems.count == 1)

@@ -1,5 +1,6 @@
 import CloudProviders
 import SchedulingModel
+import SimulatedProvider
 import Testing
 
 @Suite("Simulated provider")

@@ -17,10 +17,9 @@ struct ProviderSettingTests {
     @Test(
         "each kind of provider is read",
         arguments: [
-            ("{simulated: {}}", ProviderSetting.simulated),
             (
                 "{ec2Fleet: {launchTemplateID: lt-1, subnets: {x: subnet-1}}}",
-                .ec2Fleet(launchTemplateID: "lt-1", subnets: ["x": "subnet-1"])
+                ProviderSetting.ec2Fleet(launchTemplateID: "lt-1", subnets: ["x": "subnet-1"])
             ),
             (
                 "{autoScalingGroups: [{name: g, zone: x, instanceType: t, capacityType: spot}]}",
@@ -47,7 +46,7 @@ struct ProviderSettingTests {
             (
                 "{}",
                 "pools[0].provider: exactly one of autoScalingGroups, clusterAPI, ec2Fleet, eksNodegroups, nodeClaims, "
-                    + "provisioningRequests, simulated"
+                    + "provisioningRequests"
             ),
             (
                 "{provisioningRequests: {class: check-capacity.autoscaling.x-k8s.io, namespace: a}}",
@@ -78,7 +77,7 @@ struct ProviderSettingTests {
         #expect(
             self.read("{ec2Fleet: {launchTemplateID: lt-1, subnets: {x: s}}}", aws: "").findings
                 == ["aws: clusterName, which pools on AWS require"])
-        #expect(self.read("{simulated: {}}", aws: "").findings == [])
+        #expect(self.read("{clusterAPI: {namespace: m, groups: [{name: g}]}}", aws: "").findings == [])
     }
 
     @Test("a group provides the offerings that it does not contradict")

@@ -53,7 +53,8 @@ enum BuyingWorld {
     static func configuration(zones: [String], priceStepMicroUSD: Int64) -> BerthConfiguration {
         var pool = PoolSettings(name: "gpus", instanceTypes: ["gpu-8"], zones: zones)
         pool.capacityTypes = [.spot]
-        pool.provider = .simulated
+        // Only marks the pool as one to buy from. The calls go to the provider in the controller's options.
+        pool.provider = .ec2Fleet(launchTemplateID: "lt-1", subnets: [:])
         pool.machineTypes = [
             .init(
                 name: "gpu-8", cpuCount: 96, memoryMiB: 1 << 20, deviceResource: .nvidiaGPU, deviceCount: 8,

@@ -9,6 +9,7 @@ import KubernetesClient
 import LoopImport
 import PlanReport
 import SchedulingModel
+import SimulatedProvider
 import Testing
 
 @testable import Controller

@@ -3,6 +3,7 @@ import ControlLoop
 import FakeKubernetesAPI
 import KubernetesAPI
 import SchedulingModel
+import SimulatedProvider
 import Synchronization
 import Testing
 

@@ -5,6 +5,7 @@ import HTTPTransport
 import KubernetesAPI
 import KubernetesClient
 import SchedulingModel
+import SimulatedProvider
 import Synchronization
 import Testing
 

@@ -8,6 +8,7 @@ import KubernetesAPI
 import KubernetesClient
 import LoopImport
 import SchedulingModel
+import SimulatedProvider
 import Synchronization
 import Testing
 

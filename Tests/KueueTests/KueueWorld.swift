@@ -7,6 +7,7 @@ import HTTPTransport
 import KubernetesAPI
 import KubernetesClient
 import SchedulingModel
+import SimulatedProvider
 import Testing
 
 @testable import Controller
@@ -72,7 +73,7 @@ struct KueueWorld {
         (options.bookingTimes.patienceMillis, options.bookingTimes.impossibleMillis) = (patienceMillis, patienceMillis)
         if buys {
             var pool = PoolSettings(name: "gpus", instanceTypes: ["gpu-8"], zones: ["z"])
-            (pool.capacityTypes, pool.provider) = ([.spot], .simulated)
+            (pool.capacityTypes, pool.provider) = ([.spot], .ec2Fleet(launchTemplateID: "lt-1", subnets: [:]))
             pool.machineTypes = [
                 .init(
                     name: "gpu-8", cpuCount: 96, memoryMiB: 1 << 20, deviceResource: .nvidiaGPU, deviceCount: 8,

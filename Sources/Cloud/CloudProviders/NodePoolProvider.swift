@@ -84,7 +84,7 @@ public struct LaunchRequest: Hashable, Sendable {
     }
 
     /// - Parameter longestToken: The maximum length of a client token for this provider, in bytes.
-    func validate(longestToken: Int = 64) throws(NodePoolError) {
+    package func validate(longestToken: Int = 64) throws(NodePoolError) {
         guard self.count > 0 else { throw NodePoolError(.invalid, "found \(self.count) machines, expected at least 1") }
         guard (1...longestToken).contains(self.clientToken.utf8.count) else {
             throw NodePoolError(.invalid, "found token '\(self.clientToken)', expected 1 to \(longestToken) bytes")

@@ -8,16 +8,10 @@ public struct ProviderEnvironment: Sendable {
     /// A client for the cluster whose objects represent machines. The client must be fenced, which means that it
     /// refuses writes unless this process is the leader. Nil if no pool needs a client.
     public var kubernetes: KubernetesClient?
-    /// The cloud for pools whose provider is `simulated`; nil outside of demos and tests.
-    public var simulated: (any NodePoolProvider)?
 
-    public init(
-        aws: AWSEnvironment = .process, kubernetes: KubernetesClient? = nil,
-        simulated: (any NodePoolProvider)? = nil
-    ) {
+    public init(aws: AWSEnvironment = .process, kubernetes: KubernetesClient? = nil) {
         self.aws = aws
         self.kubernetes = kubernetes
-        self.simulated = simulated
     }
 }
 
@@ -144,11 +138,6 @@ private struct ProviderMaker {
         _ setting: ProviderSetting, of pool: PoolSettings
     ) async throws(NodePoolError) -> any NodePoolProvider {
         switch setting {
-        case .simulated:
-            guard let cloud = self.environment.simulated else {
-                throw NodePoolError(.invalid, "the simulated provider exists only in demos and tests")
-            }
-            return cloud
         case .ec2Fleet(let launchTemplateID, let subnets):
             var template = EC2FleetProvider.Template(launchTemplateID: launchTemplateID, subnets: subnets)
             template.reservations = pool.reservations

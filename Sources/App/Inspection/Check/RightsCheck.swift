@@ -164,7 +164,7 @@ struct RightsCheck {
             let groups = Rule(verbs: ["get", "patch"], group: group, resource: plural, namespace: namespace)
             let machines = Rule(verbs: ["list", "patch"], group: group, resource: "machines", namespace: namespace)
             return ([groups, machines], Self.remedy("clusterAPI", "cluster-api"))
-        case .simulated, .ec2Fleet, .autoScalingGroups, .eksNodegroups: return nil
+        case .ec2Fleet, .autoScalingGroups, .eksNodegroups: return nil
         }
     }
 }

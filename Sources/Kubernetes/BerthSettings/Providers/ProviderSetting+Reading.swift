@@ -3,7 +3,7 @@ import SchedulingModel
 
 extension ProviderSetting: ObjectReadable {
     private enum Form: String, CaseIterable {
-        case simulated, ec2Fleet, autoScalingGroups, eksNodegroups, clusterAPI, nodeClaims, provisioningRequests
+        case ec2Fleet, autoScalingGroups, eksNodegroups, clusterAPI, nodeClaims, provisioningRequests
     }
 
     /// Reads an object with one member, whose name is the kind of provider.
@@ -16,7 +16,6 @@ extension ProviderSetting: ObjectReadable {
             return nil
         }
         switch form {
-        case .simulated: self = .simulated
         case .autoScalingGroups: self = .autoScalingGroups(Self.groups(fields, form.rawValue))
         case .ec2Fleet:
             guard let fleet = fields.object(form.rawValue) else { return nil }

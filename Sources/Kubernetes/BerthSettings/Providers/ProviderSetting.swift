@@ -3,8 +3,6 @@ public import SchedulingModel
 
 /// How the machines of a pool are bought.
 public enum ProviderSetting: Hashable, Sendable {
-    /// A cloud in memory, for simulations and tests. The caller provides it.
-    case simulated
     /// EC2 instant fleets: one launch template, and one subnet per zone.
     case ec2Fleet(launchTemplateID: String, subnets: [String: String])
     case autoScalingGroups([MachineGroup])
@@ -59,7 +57,7 @@ public enum ProviderSetting: Hashable, Sendable {
     public var replacesLostMachines: Bool {
         switch self {
         case .autoScalingGroups, .eksNodegroups, .clusterAPI: true
-        case .simulated, .ec2Fleet, .nodeClaims, .provisioningRequests: false
+        case .ec2Fleet, .nodeClaims, .provisioningRequests: false
         }
     }
 
@@ -67,7 +65,7 @@ public enum ProviderSetting: Hashable, Sendable {
     public var isAWS: Bool {
         switch self {
         case .ec2Fleet, .autoScalingGroups, .eksNodegroups: true
-        case .simulated, .clusterAPI, .nodeClaims, .provisioningRequests: false
+        case .clusterAPI, .nodeClaims, .provisioningRequests: false
         }
     }
 
@@ -77,7 +75,7 @@ public enum ProviderSetting: Hashable, Sendable {
         case .nodeClaims(let claims): DurationText.wholeSeconds(claims.expireAfter)
         case .provisioningRequests(let requests):
             requests.provisioningClass == .queued ? requests.maxRunSeconds ?? 604_800 : nil
-        case .simulated, .ec2Fleet, .autoScalingGroups, .eksNodegroups, .clusterAPI: nil
+        case .ec2Fleet, .autoScalingGroups, .eksNodegroups, .clusterAPI: nil
         }
     }
 

@@ -86,7 +86,7 @@ extension NodePoolBuilder {
                 labels["\(claims.nodeClass.group)/capacity-reservation-interruptible"] = String(flags.contains(true))
             }
         case .provisioningRequests(let requests): labels.merge(requests.nodeSelector) { $1 }
-        case .simulated, .ec2Fleet, .autoScalingGroups, .clusterAPI, nil: break
+        case .ec2Fleet, .autoScalingGroups, .clusterAPI, nil: break
         }
         if self.surroundings.labelsGPUs { labels.merge(Self.gpuLabels(machine)) { $1 } }
         for overlay in settings.overlays where overlay.applies(to: key) { labels.merge(overlay.labels) { $1 } }

@@ -107,7 +107,7 @@ public struct NodePoolBuilder: Sendable {
                 .map(\.labelRequirement)
             // Another NodePool only lends its name to the claims, and its nodes may be of another node class.
             if claims.checksNodePoolLimits { group["karpenter.sh/nodepool"] = claims.nodePool }
-        case .simulated, .ec2Fleet, .autoScalingGroups, .eksNodegroups, .clusterAPI, nil: break
+        case .ec2Fleet, .autoScalingGroups, .eksNodegroups, .clusterAPI, nil: break
         }
         if !group.isEmpty { pool.peerLabels = settings.labels.merging(group) { $1 } }
     }

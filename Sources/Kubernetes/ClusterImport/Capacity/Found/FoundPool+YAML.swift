@@ -152,7 +152,7 @@ extension ProviderSetting {
                 "  provider:", "    clusterAPI:", "      namespace: \(YAMLScalar(groups.namespace))",
                 "      kind: \(groups.kind.rawValue)", "      groups: [\(names)]",
             ]
-        case .simulated, .ec2Fleet, .autoScalingGroups, .eksNodegroups: return []
+        case .ec2Fleet, .autoScalingGroups, .eksNodegroups: return []
         }
     }
 }

@@ -1,6 +1,7 @@
+public import CloudProviders
 public import SchedulingModel
 
-/// A cloud in memory, for demos, simulations and tests. It has a capacity for each offering, and can lose replies on
+/// A cloud in memory, for tests. It has a capacity for each offering, and can lose replies on
 /// request.
 public actor SimulatedNodePoolProvider: NodePoolProvider {
     private var capacity: [OfferingKey: Int]
