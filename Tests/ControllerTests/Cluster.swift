@@ -1,4 +1,5 @@
 import ClusterImport
+import ClusterReading
 import FakeKubernetesAPI
 import Foundation
 import HTTPTransport

@@ -1,5 +1,6 @@
 import CloudProviders
 import ClusterImport
+import ClusterReading
 import ControlLoop
 import Foundation
 import KubernetesAPI

@@ -1,4 +1,5 @@
 import ClusterImport
+import ClusterReading
 import ControlLoop
 import KubernetesClient
 import SchedulingModel

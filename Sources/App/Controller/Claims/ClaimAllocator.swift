@@ -1,3 +1,4 @@
+import ClusterReading
 import ControlLoop
 import KubernetesAPI
 import KubernetesClient
