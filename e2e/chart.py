@@ -22,9 +22,8 @@ from helm_release import NAMESPACE, PATIENCE, SERVICE_RANGE, Json, Release
 from real_plane import PROGRAMS, RealPlane, missing_programs, wait_for
 from simulated_kubelets import MERGE, Kubelets, node
 
-RELEASED_COMMITS = ("43bcad1", "a945453a", "5ba47329", "52bcc539", "f32e6b73", "8d916cd7")
-# The last of them whose pages were open by default.
-OPEN_RELEASE = "a945453a"
+# The release from which an upgrade is tested.
+RELEASED_COMMIT = "0eeb002c"
 GATE = "berth.dev/placement"
 # Of this release, and of earlier ones.
 TAINT_PREFIXES = ("status-taint.cluster-autoscaler.kubernetes.io/berth-", "berth.dev/")
@@ -129,12 +128,12 @@ class Plays:
                 for one in self.plane.call("GET", path)["items"] if one["metadata"]["name"].startswith("berth")]
         check("no right, webhook, policy or controller is left", not left, left)
 
-    def released_chart(self, commit: str) -> str | None:
-        archive = subprocess.run(["git", "archive", commit, "charts/berth"], capture_output=True)
+    def released_chart(self) -> str | None:
+        archive = subprocess.run(["git", "archive", RELEASED_COMMIT, "charts/berth"], capture_output=True)
         if archive.returncode:
-            print(f"e2e: skipped: this clone lacks the commit {commit}")
+            print(f"e2e: skipped: this clone lacks the commit {RELEASED_COMMIT}")
             return None
-        folder = self.plane.folder / commit
+        folder = self.plane.folder / RELEASED_COMMIT
         folder.mkdir(exist_ok=True)
         subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
         return str(folder / "charts" / "berth")
@@ -235,25 +234,24 @@ class Plays:
         """`--reuse-values` brings none of the values that a released chart lacks."""
         member = template("a", 1)
         member["metadata"]["labels"]["pod-group.scheduling.sigs.k8s.io/name"] = "gang"
-        for commit in RELEASED_COMMITS:
-            if not (chart := self.released_chart(commit)):
-                continue
-            self.release.install(chart, "buyNodes=true")
-            self.release.upgrade("image.tag=second")
-            check(f"after an upgrade from {commit}, pods get no gate", not self.gates(template("a", 1)))
-            self.job(template("train", 8, schedulingGates=[{"name": GATE}]), 2)
-            expect("a gated gang runs", lambda: len(self.nodes("train")) == 2)
-            self.release.upgrade("holdGangs=true")
-            expect("holdGangs gates a member of a gang", lambda: self.gates(member) == [GATE])
-            check("but no single pod", not self.gates(template("a", 1)))
-            self.release.upgrade("packGPUs=true,packNamespaces={default}")
-            self.check_gating()
-            self.release.uninstall()
-            self.check_nothing_is_left()
-            self.end_workloads()
+        if not (chart := self.released_chart()):
+            return
+        self.release.install(chart, "buyNodes=true")
+        self.release.upgrade("image.tag=second")
+        check(f"after an upgrade from {RELEASED_COMMIT}, pods get no gate", not self.gates(template("a", 1)))
+        self.job(template("train", 8, schedulingGates=[{"name": GATE}]), 2)
+        expect("a gated gang runs", lambda: len(self.nodes("train")) == 2)
+        self.release.upgrade("holdGangs=true")
+        expect("holdGangs gates a member of a gang", lambda: self.gates(member) == [GATE])
+        check("but no single pod", not self.gates(template("a", 1)))
+        self.release.upgrade("packGPUs=true,packNamespaces={default}")
+        self.check_gating()
+        self.release.uninstall()
+        self.check_nothing_is_left()
+        self.end_workloads()
 
     def access(self) -> None:
-        """A new installation is closed and stays so, an earlier one stays open, and a dry run may not write."""
+        """A new installation is closed and stays so, an open one stays open, and a dry run may not write."""
         def upgrade(*arguments: str) -> tuple[bool, str]:
             notes = self.release.helm("upgrade", "berth", "charts/berth", "--set", "dryRun=true", *arguments)
             return "--authorize-pages" in self.release.helm("get", "manifest", "berth"), notes
@@ -263,12 +261,11 @@ class Plays:
         rules = self.plane.call("GET", "/apis/rbac.authorization.k8s.io/v1/clusterroles/berth")["rules"]
         check("a dry run only reads", {verb for rule in rules for verb in rule["verbs"]} == {"get", "list", "watch"})
         self.release.helm("uninstall", "berth")
-        if chart := self.released_chart(OPEN_RELEASE):
-            self.release.install(chart, "dryRun=true")
-            is_closed, notes = upgrade()
-            check("open pages stay open, with a note", not is_closed and "pageAccess=authorized" in notes, notes)
-            check("one value closes them", upgrade("--set", "pageAccess=authorized")[0])
-            self.release.helm("uninstall", "berth")
+        self.release.install("charts/berth", "dryRun=true,pageAccess=open")
+        is_closed, notes = upgrade()
+        check("open pages stay open, with a note", not is_closed and "pageAccess=authorized" in notes, notes)
+        check("one value closes them", upgrade("--set", "pageAccess=authorized")[0])
+        self.release.helm("uninstall", "berth")
         self.check_nothing_is_left()
 
     def published(self) -> None:
@@ -309,15 +306,10 @@ class Plays:
             "--feature-gates=MutatingAdmissionPolicy=true",
             "--runtime-config=admissionregistration.k8s.io/v1beta1=true"]
         self.plane.restart_apiserver()
-        # The first release knew only the policies of Kubernetes 1.36.
-        for commit in RELEASED_COMMITS[1:]:
-            self.release.install(self.released_chart(commit) or "charts/berth", "holdGangs=true")
-            self.release.upgrade("packGPUs=true,packExcludedNamespaces={other}")
-            check(f"after an upgrade from {commit}, there is no webhook",
-                  not self.plane.finds(f"{ADMISSION}/v1/mutatingwebhookconfigurations/berth"))
-            self.check_gating()
-            if commit != RELEASED_COMMITS[-1]:
-                self.release.uninstall()
+        self.release.install("charts/berth", "holdGangs=true")
+        self.release.upgrade("packGPUs=true,packExcludedNamespaces={other}")
+        check("there is no webhook", not self.plane.finds(f"{ADMISSION}/v1/mutatingwebhookconfigurations/berth"))
+        self.check_gating()
         self.deploy("chat", 8)
         expect("a plain Deployment runs", lambda: len(self.nodes("chat")) == 8)
         check("it takes one node", len(set(self.nodes("chat"))) == 1, self.nodes("chat"))

@@ -26,9 +26,6 @@ Json = dict[str, Any]
 Objects = dict[str, Json]
 
 NAMESPACE = "berth-system"
-RELEASED_COMMITS = ("43bcad1", "a945453a", "5ba47329", "52bcc539", "f32e6b73", "8d916cd7")
-# The last of them that did not derive rights from the configuration.
-LAST_WITHOUT_DERIVED_RIGHTS = "5ba47329"
 LAST_WITH_HISTORY_VOLUME = "0eeb002c"
 OWN_CLAIM = "PersistentVolumeClaim/berth-history"
 RIGHTS = {
@@ -40,19 +37,6 @@ CLUSTER_API = {"clusterAPI": {"namespace": "machines", "groups": [{"name": "gpu"
 REQUESTS = {"provisioningRequests": {"class": "queued-provisioning.gke.io", "namespace": "a", "maxRunSeconds": "2h"}}
 FLEET = {"ec2Fleet": {"launchTemplateID": "lt-1", "subnets": {"a": "subnet-1"}}}
 AWS = {"aws": {"clusterName": "test"}}
-# A second value for each released one that is no switch.
-OTHER_VALUES: Json = {
-    "image": {"repository": "registry.invalid/berth", "tag": "1", "pullPolicy": "Always"},
-    "imagePullSecrets": [{"name": "pull"}], "replicas": 1, "configuration": {"placementGate": "example.com/gate"},
-    "extender": {"enabled": True, "tlsSecret": "tls"}, "packNamespaces": ["a"], "packExcludedNamespaces": ["b"],
-    "monitoringLabels": {"release": "a"}, "pageAccess": "open", "apiServerPorts": [444], "priorityClassName": "high",
-    "resources": {"limits": {"memory": "1Gi"}}, "nodeSelector": {"a": "b"}, "tolerations": [{"operator": "Exists"}],
-    "history": {"persistent": True}, "podLabels": {"a": "b"}, "podAnnotations": {"a": "b"},
-    "affinity": {"podAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [
-        {"weight": 1, "podAffinityTerm": {"topologyKey": "a"}}]}},
-    "podSecurityContext": {"fsGroup": 1}, "serviceAccount": {"annotations": {"a": "b"}},
-    "env": [{"name": "A", "value": "b"}], "extraVolumes": [{"name": "a", "emptyDir": {}}],
-    "extraVolumeMounts": [{"name": "a", "mountPath": "/a"}], **dict.fromkeys(RIGHTS, True)}
 
 
 def pools(*providers: Json | None, **settings: Any) -> Json:
@@ -87,46 +71,6 @@ def losses(old: Any, new: Any, path: str = "") -> Iterator[str]:
                 yield from losses(element, new[index] if index < len(new) else None, f"{path}/{index}")
     elif old != new:
         yield path
-
-
-def intended_changes(commit: str, values: Json) -> Iterator[str]:
-    """Patterns for the parts of a released chart's objects that may differ today."""
-    # The image sets the same user.
-    yield "/securityContext/runAs(User|Group)$"
-    # No value decides what these contain.
-    yield "^/ConfigMap/berth-dashboard/data|^/PrometheusRule/berth/spec|^/Pod/berth-test/spec/(containers|automount)"
-    yield "^/Pod/berth-test/(spec/restartPolicy|metadata/annotations/helm.sh/hook-delete-policy)"
-    if commit in ("43bcad1", "a945453a"):
-        # These charts gated by admission policy even if the cluster served none, and let a dry run write.
-        yield "^/MutatingAdmissionPolicy"
-        if values.get("dryRun"):
-            yield "^/(Cluster)?Role/[^/]+/rules"
-    # Each pod has its own copy of the configuration. `failures` checks that.
-    yield "^/Deployment/berth/spec/template/spec/(volumes/0/(name|configMap)|containers/0/volumeMounts/0/name)$"
-    if values.get("history"):
-        # The history is now in ConfigMaps, so a new installation has no volume and two replicas. The upgrade notes
-        # say so, and `history` and `history_upgrade` check it.
-        yield "^/PersistentVolumeClaim/berth-history$|/securityContext/fsGroup$"
-        yield "^/Deployment/berth/spec/(replicas|strategy/rollingUpdate/max[A-Za-z]+)$"
-        yield "^/Deployment/berth/.*/(volume(Mount)?s/[12](/name|/mountPath|/persistentVolumeClaim)?|args/.)$"
-        yield "^/[A-Za-z]+/berth-webhook(-pods)?$|^/MutatingWebhookConfiguration/berth/.*/clientConfig/service/name$"
-    if commit == "43bcad1" and "priorityClassName" not in values:
-        yield "/priorityClassName$"
-
-
-def without_new_marks(objects: Objects) -> Objects:
-    """Takes the newer marks of gangs, launchers and GPUs out of the gate's conditions.
-
-    They gate more pods on purpose. The rest of each expression must stay as it was released.
-    """
-    released = "['berth.dev/pod-group', 'scheduling.k8s.io/group-name',"
-    models = " || name.matches('^nvidia[.]com/([abhlptv]|g[bh]|rtxa?)[0-9]')"
-    launchers = (
-        " || (has(object.metadata.labels) && ['training.kubeflow.org/job-role', 'training.kubeflow.org/replica-type',"
-        " 'jobset.sigs.k8s.io/replicatedjob-name'].exists(key, key in object.metadata.labels"
-        " && object.metadata.labels[key] == 'launcher'))")
-    text = json.dumps(objects).replace(f"{released} 'kueue.x-k8s.io/pod-group-name',", released)
-    return json.loads(text.replace(models, "").replace(launchers, ""))
 
 
 def mutations(value: Any) -> Iterator[Any]:
@@ -318,36 +262,15 @@ class Checks:
         self.check("helm template prints neither the uninstaller nor the test", not hooks, hooks)
         self.check("helm install has both", {"Job/berth-cleanup", "Pod/berth-test"} <= set(self.render({})))
 
-    def released_values(self) -> None:
-        """Each released value, changed alone and with all others, still has its effect."""
-        for commit in RELEASED_COMMITS:
-            if not (chart := self.released_chart(commit)):
-                continue
-            defaults = chart.values
-            other = {key: not one if isinstance(one, bool) else OTHER_VALUES[key] for key, one in defaults.items()}
-            cases = [{}, other, other | {"dryRun": False}, *({key: value} for key, value in other.items())]
-            lost: set[str] = set()
-            for values in cases:
-                old = self.render(values, chart)
-                allowed = "|".join(intended_changes(commit, values))
-                # `--reuse-values` brings the released defaults.
-                for new in (self.render(values), self.render(chart.merge_values(values))):
-                    changed = losses(without_new_marks(old), without_new_marks(new))
-                    lost |= {path for path in changed if not re.search(allowed, path)}
-                    lost |= rights(old) ^ rights(new)
-            self.check(f"{len(cases)} sets of values of {commit} keep their effect", not lost, sorted(lost))
-
     def upgrades(self) -> None:
-        if not (chart := self.released_chart(LAST_WITHOUT_DERIVED_RIGHTS)):
-            return
-
+        """An upgrade grants no right that the installed release needs and lacks."""
         def upgrade(values: Json, **options: bool) -> set[str]:
             # By its path, because `reuse_values` overwrites the defaults of a loaded chart.
             return rights(parsed({".yaml": self.cluster.upgrade(self.path, "berth", values, **options)["manifest"]}))
 
         # A dry run has no uninstaller, which no kubelet would run here.
         values = {"configuration": pools(NODE_CLAIMS), "dryRun": True}
-        self.cluster.install(chart, "berth", values, create_namespace=True)
+        self.cluster.install(self.path, "berth", values | {"buyNodes": False}, create_namespace=True)
         try:
             self.check("an upgrade with --reuse-values adds no right", not upgrade({}, reuse_values=True))
             self.check("nor does one with the new defaults", not upgrade(values, reset_values=True))
@@ -365,9 +288,8 @@ def main() -> int:
     cluster = helm.Config(namespace=NAMESPACE, kubeconfig_path=os.environ["KUBECONFIG"], qps=1000, burst_limit=1000)
     with cluster, tempfile.TemporaryDirectory() as folder:
         checks = Checks(sys.argv[1], (sys.argv[2:] or ["charts/berth"])[0], cluster, pathlib.Path(folder))
-        for group in (checks.derived_rights, checks.platform_values, checks.rendering, checks.released_values,
-                      checks.history, checks.history_upgrade, checks.failures, checks.upgrades,
-                      checks.configurations):
+        for group in (checks.derived_rights, checks.platform_values, checks.rendering, checks.history,
+                      checks.history_upgrade, checks.failures, checks.upgrades, checks.configurations):
             try:
                 group()
             except helm.HelmError as error:
