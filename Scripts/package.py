@@ -88,10 +88,10 @@ def main():
                            repository="docker.io/library/berth")
     usr, parts = work / "root/usr", package_files.swift_parts(pathlib.Path(sys.argv[6]))
     package_files.write_notices(usr, parts)
-    lay_out_manual(usr / "share/doc/berth")
     package_files.lay_out_archive(usr, work / f"berth-{version}", parts)
-    # A second copy, because krew refuses links. Earlier releases told users the paths under share/doc/berth.
+    # The archive has the manual at its top, as a clone does.
     lay_out_manual(work / f"berth-{version}")
+    lay_out_manual(usr / "share/doc/berth")
     parts = package_files.lay_out_image(usr, work / "image", parts)
     bill = bill_of_materials(version, sorted((part.name, part.version, part.purl) for part in parts))
     (folder / f"berth-{version}-{architecture}.spdx.json").write_text(json.dumps(bill, indent=1) + "\n")

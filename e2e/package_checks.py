@@ -23,7 +23,8 @@ import yaml
 
 from real_plane import wait_for
 
-EXAMPLE, PLANNED = "share/doc/berth/examples/eks-p4d.json", "ml/llm-13b: 8 of 8 placed"
+DOCS = "share/doc/berth"
+EXAMPLE, PLANNED = "examples/eks-p4d.json", "ml/llm-13b: 8 of 8 placed"
 # Only the DNS server of this test knows it.
 HOST = "api.berth.test"
 # A space and a colon, which separates the loader's paths.
@@ -100,7 +101,8 @@ class Checks:
         run("apt-get", "install", "--simulate", self.file("*.deb"), stdout=subprocess.DEVNULL)
         run("dpkg", "--extract", self.file("*.deb"), self.work / "deb")
         usr = self.work / "deb/usr"
-        done = subprocess.run([usr / "bin/berth", "plan", "-f", usr / EXAMPLE], text=True, capture_output=True)
+        done = subprocess.run([usr / "bin/berth", "plan", "-f", usr / DOCS / EXAMPLE], text=True,
+                              capture_output=True)
         check("the Debian package plans the example", PLANNED in done.stdout, done)
         with tarfile.open(self.file("*-linux-*.tar.gz")) as archive:
             check("the archive has no links, which krew refuses", all(one.isfile() or one.isdir() for one in archive))
@@ -176,7 +178,8 @@ class Checks:
         check("it has no shell and no package manager", programs == {"berth", "kubectl-berth", "env"}, programs)
 
         root = Root(files, self.work / "image", dict(one.split("=", 1) for one in config["Env"]))
-        check("it plans the example", PLANNED in (text := root.output("berth", "plan", "-f", f"/usr/{EXAMPLE}")), text)
+        text = root.output("berth", "plan", "-f", f"/usr/{DOCS}/{EXAMPLE}")
+        check("it plans the example", PLANNED in text, text)
         self.controller(root)
         self.crash(root)
 
