@@ -392,7 +392,9 @@ if Context.environment["BERTH_NO_BENCHMARKS"] == "1" { package.targets.removeAll
 
 // `BERTH_NO_OPENB=1` builds `berth-loop` without `openb`, whose readers of files need most of the modules outside the core.
 if Context.environment["BERTH_NO_OPENB"] == "1", let loop = package.targets.first(where: { $0.name == "LoopCommand" }) {
-    loop.dependencies = ["ChaosBatches", "LoopTranscripts", .product(name: "ArgumentParser", package: "swift-argument-parser")]
+    loop.dependencies = [
+        "ChaosBatches", "LoopTranscripts", .product(name: "ArgumentParser", package: "swift-argument-parser"),
+    ]
     loop.swiftSettings = strict + [.define("WITHOUT_OPENB")]
 }
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Prints digests of what a build decides: Scripts/decision_digests.sh BERTH [DUMP…], with berth-loop beside BERTH.
-# One line stands for every step of 200 simulated clusters, and
-# one for the plan of each cluster dump. A change that only moves or renames code leaves all lines as they were.
+# One line stands for every step of 200 simulated clusters, and one for the plan of each cluster dump.
+# A change that only moves or renames code leaves all lines as they were.
 set -uo pipefail
 berth=${1:?usage: decision_digests.sh BERTH [DUMP…]}
 for program in "$berth" "$berth-loop"; do

@@ -25,7 +25,8 @@ extension ControlLoop {
     }
 
     /// Like `drive`, and adds the audit records of the actions to `records`.
-    mutating func drive(_ events: [Event], atMillis time: Int64, recording records: inout [DecisionRecord]) -> [Action] {
+    mutating func drive(_ events: [Event], atMillis time: Int64, recording records: inout [DecisionRecord]) -> [Action]
+    {
         self.drive(events, atMillis: time) { loop, events in
             let output: Output = loop.step(events, atMillis: time)
             records += output.decisionRecords

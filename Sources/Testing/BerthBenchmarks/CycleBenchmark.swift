@@ -12,7 +12,9 @@ enum CycleBenchmark {
         var boundCount: Int = 0
 
         mutating func perform(_ action: Action) {
-            guard case .bind(_, let assignment) = action.kind, var pod = self.loop.pod(action.target.key) else { return }
+            guard case .bind(_, let assignment) = action.kind, var pod = self.loop.pod(action.target.key) else {
+                return
+            }
             pod.state.schedulingPhase = .bound(assignment.node)
             pod.state.holdDevices(of: assignment)
             pod.version += 1

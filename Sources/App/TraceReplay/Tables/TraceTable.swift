@@ -95,7 +95,9 @@ package struct TraceTable {
     }
 
     /// Also reads `8.0` and `8,0`, as spreadsheets write whole numbers.
-    package func number(_ name: String, row: Int, in range: ClosedRange<Int> = 0...Int(Int32.max)) throws(TraceError) -> Int {
+    package func number(
+        _ name: String, row: Int, in range: ClosedRange<Int> = 0...Int(Int32.max)
+    ) throws(TraceError) -> Int {
         let text = try self.text(name, row: row)
         guard let number = self.decimal(text, in: name).flatMap(Int.init(exactly:)), range.contains(number) else {
             throw self.error(
