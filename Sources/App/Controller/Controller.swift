@@ -9,7 +9,7 @@ import LoopImport
 public import PlanReport
 import Primitives
 import SchedulingCycle
-public import SchedulingModel
+package import SchedulingModel
 
 /// The controller: watches the cluster, passes events to `ControlLoop`, and performs the actions that it returns.
 ///

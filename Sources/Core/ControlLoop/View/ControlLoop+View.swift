@@ -1,4 +1,4 @@
-public import SchedulingCycle
+import SchedulingCycle
 public import SchedulingModel
 
 /// What the parts have decided, for reading.
