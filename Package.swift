@@ -248,6 +248,7 @@ let package = Package(
             "ClientBenchmarks", on: .testing,
             imports: [
                 "BenchmarkSupport", "ClusterImport", "Controller", "HTTPTransport", "KubernetesAPI", "KubernetesClient",
+                "SchedulingModel",
             ]),
         executable("DecodingBenchmarks", on: .testing, imports: ["BenchmarkSupport", "KubernetesAPI"]),
         module("TestSupport", on: .testing, imports: ["PlacementVerifier", "ScenarioSupport", "SchedulingModel"]),

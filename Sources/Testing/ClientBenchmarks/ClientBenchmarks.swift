@@ -5,6 +5,7 @@ import Foundation
 import HTTPTransport
 import KubernetesAPI
 import KubernetesClient
+import SchedulingModel
 import Synchronization
 
 /// Measures lists and watches over a socket from a server in another process. Prints one JSON line per measurement. CPU
