@@ -17,12 +17,13 @@ struct LateMemberTests {
     /// Applies the events and lets five seconds pass. No action is answered.
     private mutating func run(_ events: [Event]) -> [Action] {
         let end: Int64 = self.now + 5000
-        var actions: [Action] = self.loop.step(events, atMillis: self.now).actions
+        var outputs: [Output] = [self.loop.step(events, atMillis: self.now)]
         while let due = self.loop.nextDeadlineMillis, due <= end, self.now < end {
             self.now = max(self.now + 1, due)
-            actions += self.loop.step([.tick], atMillis: self.now).actions
+            outputs.append(self.loop.step([.tick], atMillis: self.now))
         }
-        let recorded: [Action] = self.loop.takeReleaseRecords().map(\.action)
+        let actions: [Action] = outputs.flatMap(\.actions)
+        let recorded: [Action] = outputs.flatMap(\.decisionRecords).map(\.action)
         let key: PodKey = self.worker.state.key
         #expect(!(actions + recorded).contains { $0.target.key == key })
         return actions

@@ -54,8 +54,8 @@ struct LaunchTests {
         var loop = ControlLoop(configuration: CapacityWorld.configuration())
         let cluster = ObservedCluster(
             nodes: [], pods: [gated("a"), gated("b")], groups: pair, pools: [CapacityWorld.pool()])
-        #expect(loop.drive(.observed(cluster), atMillis: 0).isEmpty)
-        #expect(loop.takePoolActions().isEmpty)
+        let outputs: [Output] = loop.drive([.observed(cluster)], atMillis: 0) { [$0.step($1, atMillis: 0)] }
+        #expect(outputs.allSatisfy { $0.actions.isEmpty && $0.poolActions.isEmpty })
         #expect(loop.published?.purchases?.purchases.map(\.nodeCount) == [2])
         #expect(loop.published?.newNodes.count == 2)
         #expect(!loop.isLeader && loop.heldMachines.isEmpty)
