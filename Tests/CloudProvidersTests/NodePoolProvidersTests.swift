@@ -1,5 +1,6 @@
 import CloudProviders
 import ClusterImport
+import KubernetesAPI
 import KubernetesClient
 import SchedulingModel
 import Testing
@@ -10,6 +11,13 @@ struct NodePoolProvidersTests {
     private let karpenter: RecordedWorld = RecordedWorld()
     private let claims: ProviderSetting = .nodeClaims(
         .init(nodeClass: .init(group: "karpenter.kwok.sh", kind: "KWOKNodeClass", name: "default")))
+
+    init() async throws {
+        let version: String = "karpenter.kwok.sh/v1alpha1"
+        try await self.karpenter.client.create(
+            ["apiVersion": .string(version), "kind": "KWOKNodeClass", "metadata": ["name": "default"]],
+            in: ResourcePath(apiVersion: version, plural: "kwoknodeclasses"))
+    }
 
     private func pool(_ name: String, _ provider: ProviderSetting?) -> PoolSettings {
         var settings = PoolSettings(name: name, instanceTypes: ["p4d.24xlarge"], zones: ["us-east-1a"])

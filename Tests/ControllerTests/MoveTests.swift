@@ -8,6 +8,7 @@ import KubernetesClient
 import LoopImport
 import PlanReport
 import SchedulingModel
+import SimulatedProvider
 import Testing
 
 @testable import Controller

@@ -5,6 +5,7 @@ import Foundation
 import KubernetesAPI
 import KubernetesClient
 import SchedulingModel
+import SimulatedProvider
 import Testing
 
 @testable import Controller

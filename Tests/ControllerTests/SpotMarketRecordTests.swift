@@ -5,6 +5,7 @@ import KubernetesAPI
 import KubernetesClient
 import LoopImport
 import SchedulingModel
+import SimulatedProvider
 import Testing
 
 @testable import Controller

@@ -6,6 +6,7 @@ import KubernetesAPI
 import KubernetesClient
 import PlanReport
 import SchedulingModel
+import SimulatedProvider
 import Testing
 
 @testable import Controller
