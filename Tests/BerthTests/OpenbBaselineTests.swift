@@ -5,7 +5,7 @@ import TraceRuns
 
 @testable import OpenbReplay
 
-/// The published traces are not in the repository. `BERTH_OPENB` names their folder, as `TRACES` does for `make bench-openb`.
+/// The published traces are not in the repository. `BERTH_OPENB` names their folder.
 private let openbFolder: String = ProcessInfo.processInfo.environment["BERTH_OPENB"] ?? ""
 
 /// Runs two traces of the benchmark, each with another seed: the baselines reproduce the published figures, and Berth's
