@@ -84,6 +84,55 @@ struct AllocationBoundTests {
         #expect(found >= best - 1e-6, "bound \(found), but \(best) fit")
         #expect(found <= pods.reduce(0) { $0 + Exhaustive.devices($1) } + 1e-6)
     }
+
+    @Test("is the best of all placements for equal pods", arguments: 0..<40 as Range<UInt64>)
+    func exactForEqualPods(seed: UInt64) {
+        var generator = SeededGenerator(seed: seed)
+        let nodes: [NodeState] = (0..<2).map {
+            var node = NodeState.gpu("n\($0)", count: generator.int(in: 1...3))
+            node.allocatable[.cpu] = Int64(generator.int(in: 2...8)) * 1000
+            return node
+        }
+        let request: DeviceRequest = generator.pick([
+            .whole(1), .whole(2), .fraction(thousandths: 400), .fraction(thousandths: 700),
+        ])
+        let cpu = Int64(generator.int(in: 0...3)) * 1000
+        let pods: [PodState] = (0..<4).map {
+            var pod = PodState.pod("p\($0)", requests: [request])
+            pod.requests[.cpu] = cpu
+            return pod
+        }
+        #expect(abs(self.bound(nodes, pods) - Exhaustive(nodes, pods).mostDevices()) < 0.01)
+    }
+
+    @Test("is never below any placement on shared devices, beside running pods", .longCalculation)
+    func neverTooLowInSmallWorlds() {
+        var limitedCount: Int = 0
+        for seed in UInt64(1)...300 {
+            var state = SolverState(SmallWorld(seed: seed, demand: .mixed).snapshot)
+            let pods: [Int] = Array(state.demand().prefix(5))
+            let found: ServedDevices = state.servedDevices(of: pods, provesBound: true) { _ in false }
+            let best: Double = Self.mostServed(of: pods[...], &state)
+            #expect(found.atMost >= best - 1e-6, "seed \(seed)")
+            if best > 0, found.atMost < found.asked - 1e-6 { limitedCount += 1 }
+        }
+        #expect(limitedCount > 30, "the bound was below the demand in only \(limitedCount) worlds")
+    }
+
+    /// Tries each pod on every node, and on none.
+    private static func mostServed(of pods: ArraySlice<Int>, _ state: inout SolverState) -> Double {
+        guard let pod = pods.first else { return 0 }
+        let value: Double = state.servedDevices(of: [pod], provesBound: false) { _ in true }.served
+        var best: Double = Self.mostServed(of: pods.dropFirst(), &state)
+        for node in 0..<state.nodeCount {
+            guard let candidate = state.fit(pod, on: node) else { continue }
+            let start: SolverState.Checkpoint = state.checkpoint
+            state.assume(pod, candidate)
+            best = max(best, value + Self.mostServed(of: pods.dropFirst(), &state))
+            state.rollback(to: start)
+        }
+        return best
+    }
 }
 
 /// Tries every placement of a few pods on a few nodes, device by device.

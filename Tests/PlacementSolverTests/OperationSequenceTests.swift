@@ -55,7 +55,6 @@ private struct OperationSequence {
             #expect(StateObservation(self.state).differences(from: seen) == [])
         case 3 where !self.state.groups.topGroups.isEmpty:
             _ = self.state.placeGroup(self.generator.pick(self.state.groups.topGroups))
-        case 4 where self.open.isEmpty: self.plan()
         case 5: self.update()
         default: self.placeOrRelease()
         }
@@ -66,12 +65,6 @@ private struct OperationSequence {
         let pod = self.generator.int(in: 0...self.state.snapshot.pods.count - 1)
         if self.state.node(of: pod) != nil { return self.state.release(pod) }
         if let candidate = self.state.bestNode(for: pod) { self.state.assume(pod, candidate) }
-    }
-
-    private mutating func plan() {
-        var mix = DemandMix()
-        for pod in self.state.snapshot.pods.indices { self.state.observe(pod, in: &mix) }
-        self.state.planFill(expecting: mix)
     }
 
     private mutating func update() {
@@ -112,7 +105,7 @@ private struct OperationSequence {
 
 @Suite("Any sequence of operations", .longCalculation)
 struct OperationSequenceTests {
-    @Test("assumes, releases, gangs, plans, rollbacks and updates leave the same indexes as a fresh state has")
+    @Test("assumes, releases, gangs, rollbacks and updates leave the same indexes as a fresh state has")
     func indexesAreThoseOfAFreshState() {
         var compared = 0
         for seed in UInt64(1)...60 {
@@ -142,16 +135,13 @@ struct OperationSequenceTests {
         }
     }
 
-    @Test("a release undoes an assume exactly, including its place in the fill plan", arguments: [false, true])
-    func releaseUndoesAssume(plansFill: Bool) {
+    @Test("a release undoes an assume exactly")
+    func releaseUndoesAssume() {
         for seed in UInt64(1)...80 {
             var state = SolverState(SmallWorld(seed: seed, demand: .mixed).snapshot)
-            var mix = DemandMix()
-            for pod in state.snapshot.pods.indices { state.observe(pod, in: &mix) }
-            if plansFill { state.planFill(expecting: mix) }
             for pod in state.snapshot.pods.indices where state.isPlaceable(pod) {
                 let candidates =
-                    [state.bestNode(for: pod), state.keptNode(for: pod)].compactMap(\.self)
+                    [state.bestNode(for: pod)].compactMap(\.self)
                     + state.snapshot.nodes.indices.compactMap { state.fit(pod, on: $0) }
                 for candidate in candidates {
                     let before = StateObservation(state)

@@ -70,15 +70,6 @@ struct PackingCostTests {
         #expect(Self.node(among: nodes, pods) == expected)
     }
 
-    @Test("a batch gets a fill plan only if that starts more", arguments: [(2, true), (3, false)])
-    func batch(nodeCount: Int, isPlanned: Bool) {
-        let pods = [3, 3, 2, 2, 2, 2].enumerated().map { Self.pod("p\($0)", gpus: $1, cpus: Int64(3 * $1)) }
-        var state = SolverState(ClusterSnapshot(nodes: (0..<nodeCount).map { .gpu("n\($0)", count: 7) }, pods: pods))
-        state.planBatch(of: Array(pods.indices))
-        #expect(state.hasFillPlan == isPlanned)
-        #expect(!state.hasDecisions)
-    }
-
     @Test(
         "a fraction finds its card whether memory or compute is short",
         arguments: [(12_000, 100, "b"), (1000, 600, "a")] as [(Int64, Int, String)])

@@ -18,9 +18,6 @@ struct StateObservation: Equatable {
     private let unitBuckets: [[IndexBucket]]
     private let bystanderBuckets: [IndexBucket]
     private let partBuckets: [[IndexBucket]?]
-    private let places: [[FillPlan.Place]]
-    private let slack: [Int64]
-    private let unitSlack: [Int32]
     private let snapshot: ClusterSnapshot
 
     init(_ state: SolverState) {
@@ -44,9 +41,6 @@ struct StateObservation: Equatable {
         var occupancy = state.occupancy
         for row in occupancy.indexes.parts.indices { occupancy.indexParts(of: row) }
         self.partBuckets = occupancy.indexes.parts.map { $0?.contents }
-        self.places = state.fillPlan.places
-        self.slack = state.fillPlan.slack
-        self.unitSlack = state.fillPlan.unitSlack
         self.snapshot = state.snapshot
     }
 

@@ -106,7 +106,6 @@ struct CrowdedCluster {
         var configuration = PlannerConfiguration()
         configuration.searchesFixes = false
         configuration.provesBound = false
-        configuration.refillLimit = 0
         for assignment in Planner(configuration: configuration).unverifiedPlan(self.snapshot).assignments {
             guard let pod = self.pods.firstIndex(where: { $0.key == assignment.pod }), !self.generator.once(in: 6)
             else { continue }

@@ -29,7 +29,6 @@ public struct CapacityPlanner: Sendable {
         self.configuration = configuration
         self.configuration.searchesFixes = false
         self.configuration.provesBound = false
-        self.configuration.refillLimit = 0
     }
 
     /// Decides what to buy for the pods that `plan` leaves pending in `snapshot`.

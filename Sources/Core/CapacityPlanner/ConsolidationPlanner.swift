@@ -30,7 +30,6 @@ public struct ConsolidationPlanner: Sendable {
         self.configuration = configuration
         self.configuration.searchesFixes = false
         self.configuration.provesBound = false
-        self.configuration.refillLimit = 0
     }
 
     /// A node that a pool bought.

@@ -19,7 +19,6 @@ public struct ReplacementPlanner: Sendable {
         self.configuration = configuration
         self.configuration.searchesFixes = false
         self.configuration.provesBound = false
-        self.configuration.refillLimit = 0
     }
 
     /// Nodes that share gangs, so that their pods restart together.

@@ -20,8 +20,6 @@ package struct PackingTrial {
         configuration.recountsEachStep = false
         configuration.searchesFixes = false
         configuration.preempts = false
-        // Best fit, as for pods that arrive one by one.
-        configuration.computesFillPlans = false
         self.snapshot = snapshot
         self.configuration = configuration
         self.nodesInUse = Set(snapshot.pods.lazy.filter(Self.isWork).compactMap(\.node))

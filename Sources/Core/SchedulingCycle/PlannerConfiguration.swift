@@ -5,10 +5,6 @@ public struct PlannerConfiguration: Hashable, Sendable {
     public var allReduce = AllReduceModel()
     /// The step limit of the exhaustive search for one gang; see `Plan.summary.searchLimitReached`.
     public var gangStepLimit = 20_000
-    /// The maximum number of repacking steps after single pods did not fit. Each step removes this plan's pods from
-    /// some nodes and fills these nodes again. Clusters of more than about 1,600 nodes get fewer steps, and clusters of
-    /// more than 40,000 nodes get none.
-    public var refillLimit = 24
     /// Whether to search for the smallest change that would let pending pods fit. The search is limited per pod and
     /// gang.
     public var searchesFixes = true
@@ -38,8 +34,6 @@ public struct PlannerConfiguration: Hashable, Sendable {
     var trial: TrialTerms?
     /// Whether `StateChecks` recount the solver's state after each placement, which takes quadratic time.
     var recountsEachStep = true
-    /// Whether a plan computes fill plans and repacks nodes for its own pending pods. If not, it places them one by one.
-    package var computesFillPlans = true
 
     public init() {}
 }

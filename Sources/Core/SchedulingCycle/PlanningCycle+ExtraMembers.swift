@@ -68,4 +68,8 @@ extension PlanningCycle {
         let extra = max(0, members.count - groups.groups[group].minMember)
         return members.filter { self.snapshot.pods[$0].schedulingPhase == .pending }.suffix(extra)
     }
+
+    private func hasCardOfPlugin(_ pod: Int) -> Bool {
+        self.state.node(of: pod).map(self.state.hasPluginChoice(on:)) ?? false && !self.state.devices(of: pod).isEmpty
+    }
 }

@@ -138,35 +138,18 @@ struct PlanningCycle {
         return waiting
     }
 
-    /// Packs units of one priority, in their order. Returns those that found no node.
+    /// Places units of one priority one by one, in their order. Returns those that found no node.
     ///
-    /// That takes two passes, if a fill plan packs the single pods in advance (see `planBatch`). The first pass
-    /// places nominated pods, gangs, and the pods that have a place in the fill plan. The second pass places the other
-    /// pods where they disturb the fill plan least.
+    /// A single pod that was refused is tried again after the others: one of them may be the pod that it follows, and
+    /// its reason must describe the capacity that they leave.
     mutating func packed(_ units: ArraySlice<DemandUnit>) -> [DemandUnit] {
-        defer { self.state.forgetFillPlan() }
-        guard !units.isEmpty else { return [] }
-        var isPlanDue = self.configuration.computesFillPlans
-        var others: [DemandUnit] = []
-        for (position, unit) in zip(units.indices, units) {
-            if isPlanDue, unit.singlePod != nil, !unit.isNominated {
-                self.state.planBatch(of: (others + units[position...]).compactMap(\.singlePod))
-                isPlanDue = false
-            }
-            let start = self.state.checkpoint
-            if !self.placeChecked(unit, keptPlacesOnly: true) { others.append(unit) }
-            // A gang may have taken planned places.
-            if unit.singlePod == nil, self.state.checkpoint != start {
-                isPlanDue = self.configuration.computesFillPlans
-            }
-        }
-        let waiting = others.filter { !self.placeChecked($0, keptPlacesOnly: false) }
-        return self.refilled(units, waiting: waiting)
+        let refused: [DemandUnit] = units.filter { !self.placeAlone($0) }
+        return refused.filter { $0.singlePod == nil || !self.placeAlone($0) }
     }
 
     /// Tries to place one pod or gang, and returns whether all of its pods have a node. With `StateChecks`, also
     /// checks the solver's incrementally updated totals against a full recount.
-    mutating func placeChecked(_ unit: DemandUnit, keptPlacesOnly: Bool) -> Bool {
+    mutating func placeAlone(_ unit: DemandUnit) -> Bool {
         let before = self.placedPods.count
         defer {
             if self.placedPods.count > before, self.configuration.recountsEachStep, StateChecks.areEnabled {
@@ -175,13 +158,12 @@ struct PlanningCycle {
         }
         switch unit.subject {
         case .pod(let pod):
-            return keptPlacesOnly && !unit.isNominated ? self.placeWhereKept(pod) : self.placeSingle(pod)
+            return self.placeSingle(pod)
         case .group(let group):
             guard !self.preemption.victimGroups.contains(group) else {
                 self.explainer.noteYielding(unit.pods)
                 return false
             }
-            guard keptPlacesOnly else { return false }
             if case .noRoom = self.placeGroup(group, unit.pods, key: unit.key(in: &self.state)) {
                 self.placeInsteadOfExtraMembers(group, unit.pods)
             } else if !self.extraMembers(of: group).isEmpty {
@@ -189,14 +171,6 @@ struct PlanningCycle {
             }
             return unit.pods.allSatisfy { self.state.node(of: $0) != nil }
         }
-    }
-
-    /// Places the pod where the fill plan reserves capacity for it, or on the best node if there is no fill plan.
-    private mutating func placeWhereKept(_ pod: Int) -> Bool {
-        guard self.state.hasFillPlan else { return self.placeSingle(pod) }
-        guard let candidate = self.state.keptNode(for: pod) else { return false }
-        self.place(pod, candidate)
-        return true
     }
 
     /// Places the pod on the best node and returns true. If no node fits, records the reason and returns false.

@@ -4,8 +4,8 @@ import PlacementSolver
 ///
 /// The bound holds even for a policy that knows all arrivals in advance and can move pods. The benchmark's result at
 /// *x* % is the mean over all arrivals at which the total requested GPUs round to *x* % of the cluster's GPUs. The
-/// bound assigns prices to demand and capacity (see `AllocationBound`). For fixed prices it is linear in the demand, so
-/// it is computed once, for the mean demand at those arrivals.
+/// bound is concave in the demand (see `AllocationBound`), so it is computed once, for the mean demand at those
+/// arrivals.
 public struct ArrivalBound {
     private let trace: OpenbTrace
     private let sequence: ArrivalSequence

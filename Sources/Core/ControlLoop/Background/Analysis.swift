@@ -68,8 +68,6 @@ package struct AnalysisRequest: Sendable {
         let changes = loop.updateSnapshot(self.time)
         let snapshot = loop.kept.snapshot.whole
         var configuration = loop.plannerConfiguration
-        // The placer has taken what fits, so there is no batch to pack. A dry run shows the batch as `berth plan` does.
-        configuration.computesFillPlans = loop.configuration.isDryRun
         configuration.detail = detail
         var outcome: PlanOutcome
         do throws(RefusedPlan) {

@@ -2,6 +2,9 @@ import SchedulingModel
 
 /// Keeps `mix` and `forecast` up to date. Decisions change neither, so a trial pays nothing for them.
 extension SolverState {
+    /// The fewest pending pods that count in the forecast.
+    private static let leastBatchCount = 12
+
     /// Adds a bound pod to the mix, or removes it if `sign` is -1.
     @inline(__always)
     mutating func countInMix(_ kind: BoundPodClasses.Kind, on node: Int, sign: Double) {
@@ -20,7 +23,7 @@ extension SolverState {
     /// they get the same nodes from the extender, which sees one pod at a time.
     package mutating func forecastBatch() {
         let pods: [Int] = self.singleDemand()
-        guard pods.count >= DemandMix.leastEvidence else { return }
+        guard pods.count >= Self.leastBatchCount else { return }
         var mix: PodMix = self.mix
         var nodeByShape: [Int: Int?] = [:]
         for pod in pods {

@@ -23,7 +23,7 @@ struct NodeSearch {
     }
 
     /// Nil if the ends of nodes do not influence this choice. `placeGroup` weighs them for a gang as a whole.
-    fileprivate func lastingNodes(among candidates: NodeBitset, _ state: SolverState) -> NodeBitset? {
+    private func lastingNodes(among candidates: NodeBitset, _ state: SolverState) -> NodeBitset? {
         guard state.groups.topGroupByPod[self.pod] < 0, var nodes = state.lastingNodes(for: CollectionOfOne(self.pod))
         else { return nil }
         nodes.formIntersection(candidates)
@@ -40,7 +40,7 @@ struct NodeSearch {
     }
 
     /// Nil if health does not influence this choice. `placeGroup` weighs it for a gang as a whole.
-    fileprivate func healthyNodes(among candidates: NodeBitset, _ state: SolverState) -> NodeBitset? {
+    private func healthyNodes(among candidates: NodeBitset, _ state: SolverState) -> NodeBitset? {
         guard var nodes = state.cluster.riskTiers.healthy, state.groups.topGroupByPod[self.pod] < 0,
             state.snapshot.pods[self.pod].usesDevices
         else { return nil }
@@ -49,7 +49,7 @@ struct NodeSearch {
     }
 
     /// The fullest recently repaired node, unless the pod has a reason of its own to tell nodes apart.
-    fileprivate func repairedNode(in candidates: NodeBitset, _ state: SolverState) -> Candidate? {
+    private func repairedNode(in candidates: NodeBitset, _ state: SolverState) -> Candidate? {
         let rule = state.classes.rules[self.shape]
         guard var nodes = state.cluster.riskTiers.recentlyRepaired, !rule.hasPreferences, !rule.mayShareDevices,
             !state.classes.shapes[self.shape].claims.tellNodesApart
@@ -62,9 +62,6 @@ struct NodeSearch {
         if state.classes.rules[self.shape].hasPreferences { return self.preferredNode(in: candidates, &state) }
         if state.classes.shapes[self.shape].claims.tellNodesApart {
             return self.nodeByClaims(in: candidates, &state)
-        }
-        if state.hasFillPlan, !state.classes.rules[self.shape].claimsDevices {
-            return self.nodeByFillPlan(in: candidates, &state)
         }
         return self.packedNode(in: candidates, &state)
     }
@@ -118,9 +115,9 @@ struct NodeSearch {
 extension SolverState {
     /// The best node for one pod, or nil if it currently fits on none.
     ///
-    /// A single pod takes the node with the lowest `PackingCost`, and a member of a gang the fullest node. If there is a fill
-    /// plan, its places come first. A slot or fraction uses devices configured for sharing before a whole one. A pod
-    /// without devices uses nodes without devices first.
+    /// A single pod takes the node with the lowest `PackingCost`, and a member of a gang the fullest node. A slot or
+    /// fraction uses devices configured for sharing before a whole one. A pod without devices uses nodes without devices
+    /// first.
     ///
     /// With preferences (preferred affinity, soft taints, ScheduleAnyway spread) only the nodes with the highest score
     /// are compared. A pod with a nominated node goes there if it fits.
@@ -132,20 +129,5 @@ extension SolverState {
     /// - Complexity: A few nodes for each bucket of an index, once the pod has fitted one. O(*n*) with preferences.
     public mutating func bestNode(for pod: Int, in allowed: NodeBitset? = nil) -> Candidate? {
         NodeSearch(pod: pod, shape: self.shape(of: pod)).bestNode(in: allowed, &self)
-    }
-
-    /// The place that the fill plan reserves for pods of exactly this shape. Nil if no unused place on a
-    /// healthy node fits, or if the pod has preferences or a nominated node. A recently repaired node comes first.
-    public mutating func keptNode(for pod: Int) -> Candidate? {
-        let shape = self.shape(of: pod)
-        guard !self.classes.rules[shape].hasPreferences, self.snapshot.pods[pod].nominatedNode == nil else {
-            return nil
-        }
-        let search = NodeSearch(pod: pod, shape: shape)
-        let suitable = self.classes.shapes[shape].allowedNodes
-        let allowed = search.lastingNodes(among: suitable, self) ?? suitable
-        let healthy = search.healthyNodes(among: allowed, self)
-        if let healthy, let repaired = search.repairedNode(in: healthy, self) { return repaired }
-        return search.ownPlace(in: healthy ?? allowed, self)
     }
 }

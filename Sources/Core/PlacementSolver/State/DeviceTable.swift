@@ -21,7 +21,7 @@ struct DeviceTable: Sendable {
     /// By pool; nil unless a device plugin picks the pool's devices. Empty if the cluster has had no such pool.
     private(set) var budgets: [SlotBudget?] = []
     /// The idle pools of nodes that have left, by their kinds. A node that joins takes them over. They still
-    /// count in `kinds` and `loads`, so a fill plan needs a table that no node has left.
+    /// count in `kinds` and `loads`.
     private var vacantPools: [[Int32]: [Range<Int32>]] = [:]
 
     init(_ nodeKinds: NodeKinds, rowByResource: [ResourceName: Int]) {

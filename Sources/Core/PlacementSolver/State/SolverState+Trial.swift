@@ -18,13 +18,12 @@ extension SolverState {
         self.occupancy.places.nodeByPod[pod] >= 0 ? Int(self.occupancy.places.nodeByPod[pod]) : nil
     }
 
-    /// Books `pod` on the node that a search found, and marks its planned place as used, if any.
+    /// Books `pod` on the node that a search found.
     ///
     /// - Precondition: The pod has no node. The caller must make sure that it still fits.
     /// - Complexity: O(*r* + *d* + *c*), *r* requested resources, *d* devices of the node, *c* affected counters.
     public mutating func assume(_ pod: Int, _ candidate: Candidate) {
         precondition(self.occupancy.places.nodeByPod[pod] < 0, "pod \(self.snapshot.pods[pod].key) has a node already")
-        if let place = candidate.place { self.fillPlan.take(place, for: pod) }
         self.place(pod, on: candidate.node, candidate.held)
         self.reindex(candidate.node)
         self.log.append(.placed(pod: pod))
@@ -32,20 +31,16 @@ extension SolverState {
 
     /// The current placement of a pod, so that it can be restored after a release.
     public func candidate(of pod: Int) -> Candidate? {
-        self.node(of: pod).map {
-            Candidate(node: $0, held: self.held(by: pod), place: self.fillPlan.place(of: pod))
-        }
+        self.node(of: pod).map { Candidate(node: $0, held: self.held(by: pod)) }
     }
 
-    /// Frees the resources of a bound or assumed pod as if it were gone. Its place in the fill plan becomes available
-    /// again.
+    /// Frees the resources of a bound or assumed pod as if it were gone.
     public mutating func release(_ pod: Int) {
         guard let node = self.node(of: pod) else { return }
         let held = self.held(by: pod)
         self.displace(pod)
         self.reindex(node)
-        let place = self.fillPlan.giveBack(of: pod)
-        self.log.append(.released(pod: pod, node: node, held: held, place: place))
+        self.log.append(.released(pod: pod, node: node, held: held))
     }
 
     /// Marks booked pods as waiting for other pods to leave, or removes the mark. While a marked pod is booked in a
@@ -83,11 +78,9 @@ extension SolverState {
         case .placed(let pod):
             let node: Int? = self.node(of: pod)
             self.displace(pod)
-            self.fillPlan.giveBack(of: pod)
             return node
-        case .released(let pod, let node, let held, let place):
+        case .released(let pod, let node, let held):
             self.place(pod, on: node, held)
-            if let place { self.fillPlan.take(place, for: pod) }
             return node
         case .claimed(let domain): self.exclusiveOwners[domain] = nil
         case .unclaimed(let owners): self.exclusiveOwners = owners
@@ -104,7 +97,7 @@ extension SolverState {
         for entry in self.log[checkpoint.length...] {
             switch entry {
             case .placed(let pod): placed.append(pod)
-            case .released(let pod, _, _, _): placed.removeAll { $0 == pod }
+            case .released(let pod, _, _): placed.removeAll { $0 == pod }
             case .claimed, .unclaimed: break
             }
         }
@@ -124,7 +117,6 @@ extension SolverState {
         if !self.counters.isEmpty { self.counters.count(pod, on: node, 1, in: self.snapshot) }
         self.occupancy.enter(pod, on: node, self.classes, self.cluster, self.snapshot)
         if !held.isEmpty { self.occupancy.hold(held, by: pod, on: node, self.classes, self.snapshot) }
-        if self.hasFillPlan { self.bookInPlan(pod, node: node, sign: -1) }
         self.holdClaims(held.claimed, of: pod, on: node)
     }
 
@@ -132,22 +124,7 @@ extension SolverState {
         let node = Int(self.occupancy.places.nodeByPod[pod])
         if !self.counters.isEmpty { self.counters.count(pod, on: node, -1, in: self.snapshot) }
         self.occupancy.leave(pod, from: node, self.classes, self.cluster, self.snapshot)
-        if self.hasFillPlan { self.bookInPlan(pod, node: node, sign: 1) }
         self.releaseClaims(of: pod, on: node)
-    }
-
-    /// Updates the node's unreserved capacity in the fill plan. `sign` is -1 when the pod is placed and 1 when it is
-    /// removed.
-    private mutating func bookInPlan(_ pod: Int, node: Int, sign: Int64) {
-        let shape = self.classes.known(pod)
-        guard shape >= 0 else { return }
-        let rule = self.classes.rules[shape]
-        for position in rule.requests {
-            self.fillPlan.book(
-                node: node, solverRow: Int(self.classes.requestRows[Int(position)]),
-                amount: sign * self.classes.requestAmounts[Int(position)])
-        }
-        self.fillPlan.book(node: node, units: Int32(sign) * rule.unitsNeeded)
     }
 
     /// Updates the indexes with the node's current free capacity.

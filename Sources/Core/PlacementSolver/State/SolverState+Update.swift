@@ -111,7 +111,7 @@ extension SolverState {
             removing: different.compactMap { changed.pods[$0] } + changed.removedPods, in: self.snapshot)
     }
 
-    /// Drops the shapes, their counters, the forecast and the fill plan. Ties depend on the numbers of shapes, so each plan numbers
+    /// Drops the shapes, their counters and the forecast. Ties depend on the numbers of shapes, so each plan numbers
     /// its own.
     ///
     /// - Precondition: No pod is assumed.
@@ -119,7 +119,6 @@ extension SolverState {
         self.classes.removeAll(podCount: self.snapshot.pods.count)
         self.counters.removeCountersOfClasses()
         self.claimFailures = [:]
-        self.forgetFillPlan()
         self.forecast = nil
         self.searchLimitReached = false
     }

@@ -48,10 +48,6 @@ public struct SolverState: Sendable {
 
     /// Domains that are reserved for an exclusive group.
     var exclusiveOwners: [ExclusiveDomain: PodGroupKey] = [:]
-    /// Places reserved for a batch of pods.
-    var fillPlan = FillPlan.none
-    /// The number of plans made so far.
-    var fillPlanCount: Int32 = 0
     var log: [LogEntry] = []
 
     /// The number of exhaustive search steps left for the current gang.
@@ -60,8 +56,7 @@ public struct SolverState: Sendable {
 
     enum LogEntry: Sendable {
         case placed(pod: Int)
-        /// `place`: the place in the fill plan that the pod used.
-        case released(pod: Int, node: Int, held: HeldDevices, place: FillPlan.PlaceReference?)
+        case released(pod: Int, node: Int, held: HeldDevices)
         case claimed(ExclusiveDomain)
         case unclaimed([ExclusiveDomain: PodGroupKey])
     }

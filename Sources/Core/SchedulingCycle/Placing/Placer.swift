@@ -2,7 +2,7 @@ import PlacementSolver
 package import SchedulingModel
 
 /// The quick half of planning: places and preempts like `Planner`, but tries only the workloads that a change can
-/// affect. It explains nothing, and computes no fill plan.
+/// affect. It explains nothing.
 ///
 /// Protocol of use: 1. `take` each new snapshot with its changes; 2. call `place`, and again while `hasWork`.
 ///
@@ -53,7 +53,6 @@ package struct Placer: Sendable {
         var configuration = configuration
         configuration.detail = .decisions
         configuration.searchesFixes = false
-        configuration.computesFillPlans = false
         self.configuration = configuration
         self.shares = OwnerShares(configuration.queue)
     }

@@ -132,15 +132,6 @@ extension PlanningCycle {
         guard !passed.isEmpty else { return self.packed(units[...]) }
         let passedSubjects = Set(passed.map(\.subject))
         let admitted = units.filter { !passedSubjects.contains($0.subject) }
-        if self.configuration.computesFillPlans, !admitted.isEmpty {
-            // Packing the whole batch may start more. It is kept if that is not at the cost of an admitted unit.
-            var batch = self
-            let waiting = Set(batch.packed(units[...]).map(\.subject))
-            if waiting.isSubset(of: passedSubjects) {
-                self = batch
-                return passed.filter { waiting.contains($0.subject) }
-            }
-        }
         let unlucky = self.packed(admitted[...])
         return unlucky + passed.filter { !self.placeAlone($0) }
     }
@@ -200,13 +191,5 @@ extension PlanningCycle {
         self.placedPods += placed
         self.explainer.forget(placed)
         return true
-    }
-
-    /// Places the unit on the best nodes, without a fill plan for it. Returns whether all of its pods have a node.
-    mutating func placeAlone(_ unit: DemandUnit) -> Bool {
-        switch unit.subject {
-        case .pod: self.placeChecked(unit, keptPlacesOnly: false)
-        case .group: self.placeChecked(unit, keptPlacesOnly: true)
-        }
     }
 }

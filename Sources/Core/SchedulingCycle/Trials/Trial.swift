@@ -139,7 +139,6 @@ extension PlannerConfiguration {
     package var forTrials: PlannerConfiguration {
         var configuration: PlannerConfiguration = self
         (configuration.preempts, configuration.searchesFixes, configuration.provesBound) = (false, false, false)
-        configuration.refillLimit = 0
         return configuration
     }
 }
