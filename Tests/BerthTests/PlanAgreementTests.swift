@@ -67,7 +67,9 @@ struct PlanAgreementTests {
     }
 
     private func expectAgreement() async throws {
-        let output: String = try await LivePlan(run: PlanRun(request: Manifest.json)).respond(from: self.client)
+        // Without a time, the queue's order would not apply.
+        let request = PlanRun.Request(output: .json, atSeconds: Int64(Date().timeIntervalSince1970))
+        let output: String = try await LivePlan(run: PlanRun(request: request)).respond(from: self.client)
             .standardOutput
         var planned: [String: String] = [:]
         for placement in JSONTree(parsing: output)?["placements"]?.elements ?? [] {
