@@ -124,14 +124,14 @@ struct DeviceRuleTests {
             objects: [node(["", sized]), pod("p", exactly(size)), pod("q", exactly())],
             expected: ["p on d1", "q on d0"]),
         RuleRow(
-            name: "pods with little CPU come first if only some can run",
+            name: "pods keep their order if the CPU suffices only for some",
             objects: [plain(4).replacing("cpu: 64", with: "cpu: 3"), template]
                 + [("a", 2), ("b", 1), ("c", 1), ("d", 1)].map { name, cores in
                     """
                     {apiVersion: v1, kind: Pod, metadata: {name: \(name), namespace: ml}, spec: {containers: [{name: c,
                      resources: {requests: {cpu: \(cores)}}}], resourceClaims: [{name: own, resourceClaimTemplateName: t}]}}
                     """
-                }, expected: ["b on d0", "c on d1", "d on d2", "a: InsufficientCPU"]),
+                }, expected: ["a on d0", "b on d1", "c: InsufficientCPU", "d: InsufficientCPU"]),
     ]
 
     /// A device for several claims, and what pod `holder` has of it.
