@@ -108,9 +108,9 @@ struct InputFileTests {
     }
 
     @Test(
-        "traffic may have a fence around a JSON document, and thousands separators in its tokens",
+        "traffic may have an array over several lines, and thousands separators in its tokens",
         arguments: [
-            "```json\n[\n{\"time\": \"2026-03-02T00:00:00Z\"},\n{\"time\": \"2026-03-02T00:02:07Z\"}\n]\n```\n",
+            "[\n{\"time\": \"2026-03-02T00:00:00Z\"},\n{\"time\": \"2026-03-02T00:02:07Z\"}\n]\n",
             "time,output_tokens\n2026-03-02T00:00:00Z,\"1,150\"\n2026-03-02T00:02:07Z,1 150\n",
         ])
     func savedTraffic(text: String) throws {

@@ -40,11 +40,23 @@ struct InputVariant: Sendable, CustomTestStringConvertible {
             [0xff, 0xfe]
                 + sample.yaml.replacing("\n", with: "\r\n").utf16.flatMap { [UInt8($0 & 0xff), UInt8($0 >> 8)] }
         },
-        InputVariant("UTF-16 without a mark") { sample, _ in
-            sample.json.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 0xff)] }
-        },
         InputVariant("a byte order mark before each part") { sample, _ in
             "\u{feff}" + sample.yaml(sample.pods) + "\u{feff}" + sample.yaml(sample.nodes)
+        },
+        InputVariant("kinds in other letter case") { sample, random in
+            var text = sample.yaml
+            for kind in ["Node", "Pod", "List"] {
+                let other = [kind.lowercased(), kind.uppercased()].randomElement(using: &random) ?? kind
+                text = text.replacing("kind: \"\(kind)\"", with: "kind: \(other)")
+            }
+            return text
+        },
+    ]
+
+    /// Changes that kubectl cannot read. They are refused, and never give another plan silently.
+    static let refused: [InputVariant] = [
+        InputVariant("UTF-16 without a mark") { sample, _ in
+            sample.json.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 0xff)] }
         },
         InputVariant("Latin-1") { sample, _ in
             Array("# Köln\n".unicodeScalars.map { UInt8($0.value) }) + Array(sample.yaml.utf8)
@@ -82,14 +94,6 @@ struct InputVariant: Sendable, CustomTestStringConvertible {
                 return line[..<first] + "\u{201c}" + rest
             }
         },
-        InputVariant("kinds in other letter case") { sample, random in
-            var text = sample.yaml
-            for kind in ["Node", "Pod", "List"] {
-                let other = [kind.lowercased(), kind.uppercased()].randomElement(using: &random) ?? kind
-                text = text.replacing("kind: \"\(kind)\"", with: "kind: \(other)")
-            }
-            return text
-        },
     ]
 
     /// Changes that lose information: the plan must stay the same, or the output must name the cause.
@@ -102,7 +106,7 @@ struct InputVariant: Sendable, CustomTestStringConvertible {
                     let indentation = line.prefix { $0 == " " }.count
                     return String(repeating: "\t", count: indentation / 2) + line.dropFirst(indentation)
                 }
-            }, ["a tab in the indentation at line"]
+            }, ["at line", "tabs"]
         ),
         (
             InputVariant("an error of kubectl in the file") { sample, _ in
@@ -113,18 +117,18 @@ struct InputVariant: Sendable, CustomTestStringConvertible {
             InputVariant("a web page") { sample, _ in
                 "<!DOCTYPE html>\n<html><body><pre>\(sample.yaml)</pre></body></html>"
             },
-            ["a web page"]
+            ["at line", "markup"]
         ),
         (
             InputVariant("a table of kubectl") { _, _ in
                 "NAME    STATUS   ROLES    AGE   VERSION   INTERNAL-IP\ngpu-1   Ready    <none>   40d   v1.34.2   10.0.0.1\n"
-            }, ["add -o yaml"]
+            }, ["at line 1", "-o yaml"]
         ),
-        (InputVariant("names of objects") { _, _ in "pod/a\npod/b\nnode/gpu-1\n" }, ["add -o yaml"]),
+        (InputVariant("names of objects") { _, _ in "pod/a\npod/b\nnode/gpu-1\n" }, ["at line 1", "-o yaml"]),
         (
             InputVariant("a template") { _, _ in
                 "apiVersion: v1\nkind: Pod\nmetadata:\n  name: {{ .Release.Name }}\n  {{- if .Values.gpu }}\nspec: {}\n"
-            }, ["helm template"]
+            }, ["at line", "template code"]
         ),
     ]
 }
@@ -202,6 +206,12 @@ struct InputVariantTests {
         #expect(Self.expected.standardOutput.contains(#""pod":"waits","group":null,"rank":null,"node":"gpu-2""#))
         #expect(answer.standardOutput == Self.expected.standardOutput, "\(answer.standardError)")
         #expect(answer.status == .somethingPending)
+    }
+
+    @Test("or is refused", arguments: InputVariant.refused, [1, 2, 3])
+    func refused(variant: InputVariant, seed: UInt64) {
+        let answer = self.answer(variant, seed: seed)
+        #expect(answer.status == .incompleteInput || answer.status == .badInput, "\(answer.standardError)")
     }
 
     @Test("or names the problem", arguments: InputVariant.harmful.indices, Array(1...8))

@@ -35,7 +35,7 @@ struct JobsRunTests {
     @Test("a list in UTF-16 gives the waits, a warning for what is left out, and a schedule without formulas")
     func report() throws {
         let list = "job,user,submit_s,duration_s,gpus\n=A1,ann,0,3600,8\n\"b,2\",bo,1800,1800,1\nc,bo,0,5,64\n"
-        let (response, schedule) = try Self.respond(list.utf8.flatMap { [$0, 0] }, nodes: 1)
+        let (response, schedule) = try Self.respond([0xFF, 0xFE] + list.utf8.flatMap { [$0, 0] }, nodes: 1)
         #expect(
             response.standardOutput.replacing(/Estimated starts \(1\): .*\n/, with: "") == """
                 2 jobs on 1 × 8 GPUs: mean wait 0.25 h, longest wait 0.50 h, mean slowdown 1.50.

@@ -81,18 +81,18 @@ struct SavedInputTests {
     func tab() throws {
         let answer = try SavedPlan("tab-in-manifest", "nodes.yaml", "pod.yaml")
         #expect(answer.response.status == .incompleteInput)
-        #expect(answer.response.standardError.contains("found a tab in the indentation at line 11, expected spaces"))
+        #expect(answer.response.standardError.contains(/tab.* at line 11, expected/))
     }
 
     @Test(
-        "text that was copied together with a manifest is ignored",
+        "text that was copied together with a manifest is refused with a line",
         arguments: [
             ("no-break-space", "pod.yaml"), ("pasted-from-issue", "fence.yaml"), ("pasted-from-issue", "prompt.yaml"),
         ])
     func pasted(folder: String, file: String) throws {
         let answer = try SavedPlan(folder, "nodes.yaml", file)
-        #expect(answer.response.status == .success)
-        #expect(answer.placed.keys.contains("default/pasted"))
+        #expect(answer.response.status == .incompleteInput && answer.placed.isEmpty)
+        #expect(answer.response.standardError.contains(/at line \d+, expected YAML or JSON/))
     }
 
     @Test("UTF-16 is read, as written by Windows PowerShell")
@@ -106,7 +106,7 @@ struct SavedInputTests {
     func forPeople(file: String) throws {
         let answer = try SavedPlan("kubectl-describe", file)
         #expect(answer.response.status == .badInput)
-        #expect(answer.response.standardError.contains("add -o yaml or -o json"))
+        #expect(answer.response.standardError.contains("kubectl get -o yaml"))
     }
 
     @Test("a quoted number is accepted in the configuration")

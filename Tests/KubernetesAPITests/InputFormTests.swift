@@ -26,33 +26,15 @@ struct InputFormTests {
         #expect(ManifestReader.read(events[0] + error, file: "w").findings.first?.found.contains("too old") == true)
     }
 
-    @Test("JSON with comments, and JSON inside a string, is read")
+    @Test("JSON with comments, JSON inside a string and UTF-16 behind UTF-8 are reported with their line")
     func json() {
-        let commented = "// a pod\n" + Self.pod.replacing(#","spec""#, with: ", /* // */ \"spec\"").dropLast() + ",\n}"
-        #expect(Self.names(ManifestReader.read(commented, file: "f")) == ["p"])
+        let commented = "// a pod\n" + Self.pod
         let string = "\"" + Self.pod.replacing("\"", with: "\\\"") + "\""
-        #expect(Self.names(ManifestReader.read(string, file: "f")) == ["p"])
-    }
-
-    @Test(
-        "UTF-16 that PowerShell has appended to UTF-8 is read, with and without a byte order mark",
-        arguments: [false, true])
-    func appended(hasMark: Bool) {
-        let second = "---\n" + Self.pod.replacing("\"p\"", with: "\"q\"")
-        let mark: [UInt8] = hasMark ? [0xff, 0xfe] : []
-        let units = mark + second.utf16.flatMap { unit -> [UInt8] in [UInt8(unit & 0xff), UInt8(unit >> 8)] }
-        let contents = ManifestReader.read(Array((Self.pod + "\n").utf8) + units, file: "f")
-        #expect(Self.names(contents) == ["p", "q"])
-    }
-
-    @Test(
-        "other files are recognized and named",
-        arguments: [
-            ("resource \"kubernetes_manifest\" \"x\" {\n  manifest = {\n  }\n}", "Terraform"),
-            ("NODE   GPU\na      8\nb      8", "table"), ("kind: Pod\nmetadata: {name: x, gpus: ${GPUS}}", "${ }"),
-        ])
-    func foreign(text: String, word: String) {
-        #expect(ManifestReader.read(text, file: "f").findings.contains { $0.found.contains(word) })
+        let appended = Self.pod + "\n-\0-\0-\0\n\0"
+        for text in [commented, string, appended] {
+            let finding: Finding? = ManifestReader.read(text, file: "f").findings.first
+            #expect(finding?.severity == .error && finding?.found.contains("at line") == true, "\(text)")
+        }
     }
 
     @Test("an unfilled placeholder is named; placeholders that a program reads itself are ignored")

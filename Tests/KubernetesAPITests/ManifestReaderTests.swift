@@ -52,7 +52,7 @@ struct ManifestReaderTests {
             summary(of: "\(Self.yaml)---\na: [1\n---\n\(Self.a)\n---\nx: *y\n") == [
                 "Node m", "Node a",
                 "f, document 2: found while parsing a flow sequence: did not find expected ',' or ']' at line 7, "
-                    + "expected YAML or JSON",
+                    + "expected \(YAMLError.hint)",
                 "f, document 4: found *y at line 10, expected an anchor &y before it",
             ])
     }
@@ -79,8 +79,8 @@ struct ManifestReaderTests {
         arguments: [
             (Array("{\"a\":\"".utf8) + [0x81, 0x22, 0x7d], "f: found byte 0x81 at line 1 (byte 6), expected UTF-8"),
             (
-                Array("a: ".utf8) + [0],
-                "f: found control characters are not allowed (0x0) at byte 3 at line 1, expected UTF-8 text"
+                Array("key: ".utf8) + [0],
+                "f: found control characters are not allowed (0x0) at line 1, expected UTF-8 text: save the file as UTF-8"
             ),
             (Array("{\"a\":".utf8) + [0, 0x7d], "f: found byte 0x0 at line 1 (byte 5), expected a JSON value"),
         ] as [([UInt8], String)])

@@ -1,5 +1,6 @@
 import CommandIO
 import FoundationEssentials
+import KubernetesAPI
 import ServingAdvisor
 
 #if canImport(Glibc)
@@ -42,7 +43,6 @@ enum TrafficFile {
         defer { if descriptor != STDIN_FILENO { close(descriptor) } }
         var reader = TrafficReader(options: options)
         var inflater: GzipInflater?
-        var text = TrafficText()
         var lines = TrafficLines(path: path)
         var part = [UInt8](repeating: 0, count: Self.partSize)
         var partCount = 0
@@ -52,18 +52,14 @@ enum TrafficFile {
                 let count = part.withUnsafeMutableBytes { Self.fill($0, from: descriptor) }
                 guard count >= 0 else { throw Self.unreadable(path) }
                 guard count > 0 else { break }
-                if partCount == 0, let (name, command) = TrafficText.archive(part[..<count]) {
-                    let way = command.isEmpty ? "" : ": \(command) FILE | berth advise --traffic -"
-                    throw InputError(path: path, found: name, expected: "text, plain or gzip\(way)")
-                }
                 if partCount == 0, GzipReader.isGzip(Array(part.prefix(2))) { inflater = try GzipInflater(path: path) }
                 partCount += 1
                 try part.withUnsafeBufferPointer { bytes in
                     let bytes = UnsafeBufferPointer(rebasing: bytes[..<count])
                     if let inflater {
-                        try inflater.inflate(bytes) { try text.decode($0) { try lines.pass($0, to: &reader) } }
+                        try inflater.inflate(bytes) { try lines.pass($0, to: &reader) }
                     } else {
-                        try text.decode(bytes) { try lines.pass($0, to: &reader) }
+                        try lines.pass(bytes, to: &reader)
                     }
                 }
             }
@@ -85,6 +81,8 @@ enum TrafficFile {
         } catch let problem as TrafficProblem {
             let place = problem.line > 0 ? "\(path):\(problem.line)" : path
             throw InputError(path: place, found: problem.found, expected: problem.expected)
+        } catch let problem as InputText.Problem {
+            throw InputError(path: path, found: problem.found, expected: problem.expected)
         } catch let error as InputError {
             throw error
         } catch {

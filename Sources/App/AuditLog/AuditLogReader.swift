@@ -6,7 +6,8 @@ package enum AuditLogReader {
     ///
     /// - Complexity: O(*n*) for *n* bytes.
     package static func lines(in file: [UInt8]) -> [JSONTree] {
-        let bytes = TextEncoding.utf8(file)
+        // A log may have damaged lines of other programs, which must not hide the audit lines.
+        let bytes: [UInt8] = (try? InputText.decode(file)).map { Array($0.utf8) } ?? file
         // An export that is a single document contains the lines as strings or objects.
         if let first = bytes.first(where: { $0 > 0x20 }), first == UInt8(ascii: "[") || first == UInt8(ascii: "{"),
             let document = bytes.withUnsafeBytes({ try? JSONDocument(parsing: $0) })

@@ -8,18 +8,15 @@ package enum TraceFile {
     /// The largest unpacked size of a gzipped trace, in bytes. Traces are small, so a larger file is not a trace.
     private static let largestSize = 256 << 20
 
-    /// The text of a plain or gzipped file, in any common encoding.
+    /// The text of a plain or gzipped file.
     package static func text(at path: String) throws(InputError) -> String {
         let bytes = try InputFile.bytes(readingFrom: path)
         let plain = GzipReader.isGzip(bytes) ? try GzipReader.unpack(bytes, file: path, limit: Self.largestSize) : bytes
-        // Newer spreadsheets are zip archives, and older ones compound files.
-        if plain.starts(with: [0x50, 0x4B, 3, 4]) || plain.starts(with: [0xD0, 0xCF, 0x11, 0xE0]) {
-            throw InputError(path: path, found: "a spreadsheet or a zip archive", expected: "text; export it as CSV")
+        do throws(InputText.Problem) {
+            return try InputText.decode(plain)
+        } catch {
+            throw InputError(path: path, found: error.found, expected: error.expected)
         }
-        guard let text = String(validating: TextEncoding.utf8(plain), as: UTF8.self) else {
-            throw InputError(path: path, found: "bytes that are not UTF-8", expected: "text")
-        }
-        return text
     }
 
     static func json(_ text: String, of path: String) throws(InputError) -> JSONValue {

@@ -5,8 +5,8 @@
 /// YAML, which is converted to JSON first. An unreadable document or JSON line becomes a finding, and all others are
 /// still read.
 ///
-/// Text in other encodings is converted. Prompts, markup and other text that was copied from a terminal or web page
-/// along with a manifest are removed (`PastedText`).
+/// The text is not repaired: what kubectl cannot parse is refused with its line. The one exception is exports that were
+/// joined without `---`.
 public enum ManifestReader {
     /// Larger YAML documents are refused. JSON of this size is read much faster and needs a third of the memory.
     public static let maximumYAMLBytes = 64 << 20
@@ -34,41 +34,21 @@ public enum ManifestReader {
         _ bytes: UnsafeRawBufferPointer, file: String, maximumYAMLBytes: Int,
         unlessSaid inherited: ObjectCollector.Inherited? = nil
     ) -> ManifestContents {
-        if let text = TextEncoding.unicode(bytes) {
-            return text.withUnsafeBytes {
-                self.read($0, file: file, maximumYAMLBytes: maximumYAMLBytes, unlessSaid: inherited)
-            }
-        }
-        var reading = ManifestReading(bytes: bytes, file: file, maximumYAMLBytes: maximumYAMLBytes)
-        reading.unlessSaid = inherited
-        if reading.isOneJSONValue() { return reading.finish() }
-        if let text = TextEncoding.lineFeeds(bytes) {
-            return text.withUnsafeBytes {
-                self.read($0, file: file, maximumYAMLBytes: maximumYAMLBytes, unlessSaid: inherited)
-            }
-        }
-        // Larger files are not searched for pasted text, because pasted text is short.
-        guard bytes.count <= maximumYAMLBytes else {
-            reading.run()
-            return reading.finish()
-        }
-        let western = TextEncoding.western(bytes)
-        if let western {
-            reading.warn(
-                found: "text that is not UTF-8",
-                expected: "UTF-8; it is read as \(western.guess), which may corrupt non-ASCII characters")
-        }
-        let clean = { (bytes: UnsafeRawBufferPointer) in PastedText(bytes, needsKind: inherited == nil) }
-        let text = if let western { western.bytes.withUnsafeBytes(clean) } else { clean(bytes) }
-        text?.notes.forEach { reading.note($0) }
-        guard let changed = text.map(\.bytes) ?? western?.bytes else {
-            reading.run()
-            return reading.finish()
-        }
-        return changed.withUnsafeBytes { changed in
-            reading.replaceBytes(with: changed)
+        func contents(ofUTF8 bytes: UnsafeRawBufferPointer) -> ManifestContents {
+            var reading = ManifestReading(bytes: bytes, file: file, maximumYAMLBytes: maximumYAMLBytes)
+            reading.unlessSaid = inherited
             if !reading.isOneJSONValue() { reading.run() }
             return reading.finish()
+        }
+        // UTF-8 needs no copy, because both parsers validate it.
+        guard InputText.declaresUTF16(bytes) else { return contents(ofUTF8: bytes) }
+        do throws(InputText.Problem) {
+            var text: String = try InputText.decode(bytes)
+            return text.withUTF8 { contents(ofUTF8: UnsafeRawBufferPointer($0)) }
+        } catch {
+            var contents = ManifestContents()
+            contents.refuse(ManifestOrigin(file: file), found: error.found, expected: error.expected)
+            return contents
         }
     }
 
@@ -101,18 +81,12 @@ private struct ManifestReading {
     private var aliasBudget = YAMLToJSON.aliasBudget
     private var lastLine = (offset: 0, line: 1)
 
+    private static let byteOrderMark: [UInt8] = [0xef, 0xbb, 0xbf]
+
     init(bytes: UnsafeRawBufferPointer, file: String, maximumYAMLBytes: Int) {
-        self.bytes = bytes
+        self.bytes = bytes.slice(from: bytes.starts(with: Self.byteOrderMark) ? 3 : 0)
         self.file = file
         self.maximumYAMLBytes = maximumYAMLBytes
-        self.replaceBytes(with: bytes)
-    }
-
-    /// Continues with converted bytes. A byte order mark is skipped.
-    mutating func replaceBytes(with bytes: UnsafeRawBufferPointer) {
-        let hasByteOrderMark = bytes.starts(with: [0xef, 0xbb, 0xbf])
-        self.bytes = UnsafeRawBufferPointer(rebasing: bytes.dropFirst(hasByteOrderMark ? 3 : 0))
-        self.lastLine = (0, 1)
     }
 
     /// Reads the whole file as a single JSON value, if it is one. This is the usual case, and the only one for large
@@ -126,7 +100,21 @@ private struct ManifestReading {
     }
 
     mutating func run() {
-        DocumentSplitter.forEachDocument(in: self.bytes) { self.readDocument($0) }
+        do throws(InputText.Problem) {
+            try InputText.checkStart(of: self.bytes)
+        } catch {
+            return self.refuse(found: error.found, expected: error.expected)
+        }
+        guard self.bytes.contains(Self.byteOrderMark[0]) else { return self.readDocuments(in: self.bytes) }
+        // Each of several joined files may begin with a byte order mark.
+        let lines = self.bytes.split(separator: 0x0a, omittingEmptySubsequences: false)
+        let plain = lines.map { $0.dropFirst($0.starts(with: Self.byteOrderMark) ? 3 : 0) }.joined(separator: [0x0a])
+        Array(plain).withUnsafeBytes { self.readDocuments(in: $0) }
+    }
+
+    private mutating func readDocuments(in bytes: UnsafeRawBufferPointer) {
+        self.bytes = bytes
+        DocumentSplitter.forEachDocument(in: bytes) { self.readDocument($0) }
     }
 
     mutating func finish() -> ManifestContents {
@@ -173,14 +161,6 @@ private struct ManifestReading {
             switch self.parse(self.bytes.slice(value)) {
             case .success(let document): self.take(document)
             case .failure(let error):
-                if failureCount == 0, let foreign = ForeignText(self.bytes.slice(document)) {
-                    self.documentCount += 1
-                    return self.refuse(found: foreign.found, expected: foreign.expected)
-                }
-                if failureCount == 0, let plain = self.withoutComments(document) {
-                    self.warn(found: "JSON with comments", expected: "JSON; the comments are ignored")
-                    return self.take(plain)
-                }
                 if failureCount == 0, let documents = self.convertWhole(document) {
                     (self.contents, self.documentCount) = before
                     return documents.forEach { self.take($0, at: document.lowerBound) }
@@ -198,15 +178,6 @@ private struct ManifestReading {
         }
     }
 
-    /// Parses a document after removing comments, which some editors allow in JSON. Nil if the document has no
-    /// comments, or still is not valid JSON.
-    private func withoutComments(_ document: Range<Int>) -> JSONDocument? {
-        guard document.count <= self.maximumYAMLBytes,
-            let plain = JSONComments.removed(from: self.bytes.slice(document))
-        else { return nil }
-        return plain.withUnsafeBytes { try? JSONDocument(parsing: $0) }
-    }
-
     /// The whole document, read as YAML; nil if it is not valid YAML or too large to try.
     private mutating func convertWhole(_ document: Range<Int>) -> [YAMLToJSON.Document]? {
         guard document.count <= self.maximumYAMLBytes else { return nil }
@@ -219,8 +190,8 @@ private struct ManifestReading {
     }
 
     private mutating func take(_ document: JSONDocument) {
-        if let text = document.root.string, let inner = Self.json(in: text) { return self.take(inner) }
         self.reviewPage(document.root)
+        self.reviewMessages(in: document.root)
         for object in JoinedObjects.split(document) {
             ObjectCollector.collect(
                 object.root, origin: self.origin, unlessSaid: self.unlessSaid, into: &self.contents)
@@ -228,10 +199,12 @@ private struct ManifestReading {
         }
     }
 
-    /// Parses JSON that is written as a string inside JSON, as some tools and logs do.
-    private static func json(in text: String) -> JSONDocument? {
-        guard text.first == "{" || text.first == "[" else { return nil }
-        return try? JSONDocument.parse(text)
+    /// YAML reads an error of kubectl next to a list as a field of that list. It means that objects are missing.
+    private mutating func reviewMessages(in list: JSONValue) {
+        guard list["items"] != nil else { return }
+        for (key, _) in list.members where key == "error" || key.contains(where: \.isWhitespace) {
+            self.refuse(found: "the text \"\(key.prefix(80))\" next to a list", expected: YAMLError.hint)
+        }
     }
 
     /// Reports an error if a list is only one page of a longer list, that is, if `metadata.continue` is set.
@@ -256,19 +229,13 @@ private struct ManifestReading {
             return
         }
         let (documents, error) = YAMLToJSON.convert(self.bytes.slice(range), budget: &self.aliasBudget)
-        let isOdd = error != nil || documents.contains(where: \.isText) || SpoiltText.isFlat(self.bytes.slice(range))
-        if isOdd, let foreign = ForeignText(self.bytes.slice(range)) {
-            self.refuse(found: foreign.found, expected: foreign.expected)
-            self.documentCount += 1
-            return
-        }
         guard let error else { return documents.forEach { self.take($0, at: range.lowerBound) } }
         if let parts = self.partsBeforeJSON(range) {
             self.readYAML(parts.yaml)
             return self.readJSON(parts.json, document: parts.json)
         }
         documents.forEach { self.take($0, at: range.lowerBound) }
-        self.refuse(error, in: range)
+        self.refuse(error, at: range.lowerBound)
         self.documentCount += 1
     }
 
@@ -283,14 +250,11 @@ private struct ManifestReading {
     private mutating func take(_ document: YAMLToJSON.Document, at start: Int) {
         for finding in document.findings { self.refuse(finding, at: start) }
         switch document.json.withUnsafeBytes(self.parse) {
-        case .success(let json):
-            let corrected = FieldSpelling.correct(json)
-            for field in corrected?.fields ?? [] {
-                self.warn(
-                    found: "the field \(field.found)",
-                    expected: "\(field.meant); Berth corrects the name, but the API server does not")
-            }
-            self.take(corrected?.document ?? json)
+        case .success(let json) where json.root.string != nil:
+            // YAML reads most text that is no manifest, such as a table, as one string.
+            self.refuse(YAMLError(line: document.line, found: json.root.summary, expected: YAMLError.hint), at: start)
+            self.documentCount += 1
+        case .success(let json): self.take(json)
         case .failure(let error):
             self.refuse(found: "\(error.found) after expanding aliases", expected: error.expected)
             self.documentCount += 1
@@ -303,85 +267,23 @@ private struct ManifestReading {
         self.contents.refuse(self.origin, found: found, expected: expected)
     }
 
-    mutating func warn(found: String, expected: String) {
-        self.contents.append(Finding(.warning, origin: self.origin, found: found, expected: expected))
-    }
-
-    mutating func note(_ note: PastedText.Note) {
-        self.contents.append(
-            Finding(
-                note.severity, origin: self.origin, found: "\(note.found) at line \(note.line)", expected: note.expected
-            ))
-    }
-
-    /// Reports a YAML error. If a tab in the indentation caused it, a message about the tab replaces the parser's
-    /// message.
-    private mutating func refuse(_ error: YAMLError, in range: Range<Int>) {
-        let text = self.bytes.slice(range)
-        guard let tab = Self.indentingTab(in: text, upTo: error.line + 1) ?? Self.leadingTab(in: text, at: error.line)
-        else {
-            return self.refuse(error, at: range.lowerBound)
-        }
-        let line = self.line(of: range.lowerBound + tab)
-        self.refuse(found: "a tab in the indentation at line \(line)", expected: "spaces: YAML allows no tab there")
-    }
-
-    /// The first tab in the block of tab-indented lines that ends at the given line.
-    private static func indentingTab(in bytes: UnsafeRawBufferPointer, upTo lastLine: Int) -> Int? {
-        var (line, found): (Int, Int?) = (1, nil)
-        var tab: Int?
-        var isIndentation = true
-        for (offset, byte) in bytes.enumerated() where line <= lastLine {
-            switch byte {
-            case 0x0a:
-                (line, tab, isIndentation) = (line + 1, nil, true)
-            case 0x09 where isIndentation: tab = tab ?? offset
-            case 0x20, 0x0d: continue
-            default:
-                if isIndentation { found = tab == nil && line < lastLine - 1 ? nil : found ?? tab }
-                isIndentation = false
-            }
-        }
-        return found
-    }
-
-    /// A tab in this line that follows only spaces and the dashes of a list.
-    private static func leadingTab(in bytes: UnsafeRawBufferPointer, at line: Int) -> Int? {
-        let lines = bytes.split(separator: 0x0a, maxSplits: max(0, line), omittingEmptySubsequences: false)
-        guard lines.indices.contains(line - 1) else { return nil }
-        let first = lines[line - 1].firstIndex { $0 != 0x20 && $0 != UInt8(ascii: "-") }
-        return first.flatMap { bytes[$0] == 0x09 ? $0 : nil }
-    }
-
     private mutating func refuse(_ error: JSONSyntaxError, at start: Int) {
         guard let offset = error.offset else { return self.refuse(found: error.found, expected: error.expected) }
         let place = "at line \(self.line(of: start + offset)) (byte \(start + offset))"
-        let advice = self.isEnd(start + offset) ? Self.cutOff : ""
+        let advice = self.isEnd(start + offset) ? "; if the file was cut off, export it again" : ""
         self.refuse(found: "\(error.found) \(place)", expected: error.expected + advice)
     }
 
     private mutating func refuse(_ error: YAMLError, at start: Int) {
         let line = self.line(of: start) + error.line - 1
-        let advice = error.isSyntax && self.isLast(line: error.line, from: start) ? Self.cutOff : ""
-        self.refuse(found: "\(error.found) at line \(line)", expected: error.expected + advice)
+        self.refuse(found: "\(error.found) at line \(line)", expected: error.expected)
     }
-
-    private static let cutOff = "; if the file was cut off, export it again"
 
     /// Whether the text ends here, or inside a string that starts here.
     private func isEnd(_ offset: Int) -> Bool {
         let rest = self.bytes[min(offset, self.bytes.count)...]
         let quote = UInt8(ascii: "\"")
         return rest.first == quote ? !rest.dropFirst().contains(quote) : rest.allSatisfy(\.isJSONSpace)
-    }
-
-    /// Whether only white space follows the given line.
-    ///
-    /// - Parameter line: Counted from 1 at `start`.
-    private func isLast(line: Int, from start: Int) -> Bool {
-        var rest = self.bytes[start...]
-        for _ in 0..<line { rest = rest.drop { $0 != 0x0a }.dropFirst() }
-        return rest.allSatisfy(\.isJSONSpace)
     }
 
     /// The line of a position, from 1. Counting continues from the previous result, so findings in file order need only

@@ -144,19 +144,14 @@ enum ObjectCollector {
         _ key: String, of value: JSONValue, default inherited: String?, _ origin: ManifestOrigin,
         _ contents: inout ManifestContents
     ) -> String? {
-        var field = value[key]
-        if field == nil, let (written, meant) = value.members.first(where: { $0.key.lowercased() == key.lowercased() })
-        {
-            contents.append(
-                Finding(
-                    .warning, origin: origin, field: written, found: "the key \(written)",
-                    expected: "\(key); Berth corrects this, but kubectl refuses it"))
-            field = meant
-        }
+        let field = value[key]
         if let text = field?.string, !text.isEmpty { return text }
         if field == nil || field?.isNull == true, let inherited { return inherited }
+        // YAML reads the output of `kubectl describe` as an object without either field.
+        let hint: String = value["kind"] == nil && value["apiVersion"] == nil ? "; kubectl get -o yaml writes it" : ""
         contents.refuse(
-            origin, field: key, found: field?.summary ?? "nothing", expected: "a string that names the object's \(key)")
+            origin, field: key, found: field?.summary ?? "nothing",
+            expected: "a string that names the object's \(key)" + hint)
         return nil
     }
 }

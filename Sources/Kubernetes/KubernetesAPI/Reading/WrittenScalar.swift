@@ -38,3 +38,11 @@ enum WrittenScalar {
         (try? Quantity(parsing: text)).map { Double($0.units(rounding: .up)) }
     }
 }
+
+extension String {
+    fileprivate var trimmingSpace: String {
+        let start = self.utf8.firstIndex { !$0.isJSONSpace } ?? self.endIndex
+        let end = self.utf8.lastIndex { !$0.isJSONSpace }.map(self.utf8.index(after:)) ?? start
+        return String(self[start..<end])
+    }
+}

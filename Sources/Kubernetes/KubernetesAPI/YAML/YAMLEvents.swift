@@ -25,8 +25,11 @@ struct YAMLError: Error, Hashable {
     let line: Int
     let found: String
     let expected: String
-    /// Whether parsing had to stop, for example because the text ends early.
-    var isSyntax = false
+
+    /// What is expected of text that cannot be parsed. It lists the usual causes, because libyaml cannot tell them apart.
+    static let hint: String =
+        "YAML or JSON that is not cut off and has no prompts, markup, template code, tabs or no-break spaces; "
+        + "kubectl get -o yaml writes it"
 }
 
 /// A wrapper for libyaml's parser. Its state is on the heap, so deep nesting cannot overflow the call stack. A depth of
@@ -35,6 +38,7 @@ struct YAMLError: Error, Hashable {
 /// Create the parser with bytes that outlive it. Call `next` until `streamEnd` or an error, then discard the parser.
 struct YAMLEvents: ~Copyable {
     private let parser: UnsafeMutablePointer<yaml_parser_t>
+    private let bytes: UnsafeRawBufferPointer
 
     init(_ bytes: UnsafeRawBufferPointer) throws(YAMLError) {
         let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
@@ -43,6 +47,7 @@ struct YAMLEvents: ~Copyable {
             throw YAMLError(line: 1, found: "no memory left", expected: "enough to read YAML")
         }
         self.parser = parser
+        self.bytes = bytes
         yaml_parser_set_encoding(parser, YAML_UTF8_ENCODING)
         yaml_parser_set_input_string(parser, bytes.baseAddress?.assumingMemoryBound(to: UInt8.self), bytes.count)
     }
@@ -90,16 +95,17 @@ struct YAMLEvents: ~Copyable {
         let parser = self.parser.pointee
         let problem = parser.problem.map { String(cString: $0) } ?? "no memory left"
         if parser.error == YAML_READER_ERROR {
-            let place = "at byte \(parser.problem_offset)"
             let code = parser.problem_value >= 0 ? " (0x\(String(parser.problem_value, radix: 16)))" : ""
-            return YAMLError(
-                line: Int(parser.mark.line) + 1, found: "\(problem)\(code) \(place)", expected: "UTF-8 text")
+            let line: Int = self.bytes.prefix(parser.problem_offset).count { $0 == 0x0a } + 1
+            return YAMLError(line: line, found: problem + code, expected: "UTF-8 text: save the file as UTF-8")
         }
-        let line = Int(parser.problem_mark.line) + 1
+        // libyaml notices that a key has no colon only on a later line.
+        let mark: yaml_mark_t = problem == "could not find expected ':'" ? parser.context_mark : parser.problem_mark
+        let line = Int(mark.line) + 1
         if problem.hasPrefix("Maximum nesting level") {
             return YAMLError(line: line, found: "deeper nesting", expected: "at most 1000 levels of nesting")
         }
         let context = parser.context.map { "\(String(cString: $0)): " } ?? ""
-        return YAMLError(line: line, found: context + problem, expected: "YAML or JSON", isSyntax: true)
+        return YAMLError(line: line, found: context + problem, expected: YAMLError.hint)
     }
 }

@@ -8,12 +8,8 @@ struct YAMLToJSON {
         let json: [UInt8]
         /// Values that JSON cannot express. They were written as strings.
         let findings: [YAMLError]
-
-        /// Whether the document cannot be an object: it is a plain text, or a mapping without `kind`.
-        var isText: Bool {
-            guard self.json.first == UInt8(ascii: "{") else { return self.json.first == UInt8(ascii: "\"") }
-            return !self.json.contains("\"kind\":".utf8)
-        }
+        /// The line of the text at which the value begins, from 1.
+        let line: Int
     }
 
     /// The largest number of bytes that aliases may add to the documents of one file. Otherwise a few lines could fill
@@ -39,14 +35,17 @@ struct YAMLToJSON {
         defer { budget = document.budget }
         do throws(YAMLError) {
             var events = try YAMLEvents(bytes)
+            var line: Int = 1
             while true {
                 let event = try events.next()
                 switch event.kind {
                 case .streamEnd: return (documents, nil)
                 case .documentStart: document = YAMLToJSON(budget: document.budget)
                 case .documentEnd:
-                    documents.append(Document(json: document.writer.bytes, findings: document.findings))
-                default: try document.take(event)
+                    documents.append(Document(json: document.writer.bytes, findings: document.findings, line: line))
+                default:
+                    if document.frames.isEmpty { line = event.line }
+                    try document.take(event)
                 }
             }
         } catch {
