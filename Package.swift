@@ -49,6 +49,7 @@ let package = Package(
         .package(url: "https://github.com/jpsim/Yams", from: "6.2.0"),
     ],
     targets: [
+        .systemLibrary(name: "CCSV", path: "Sources/C/CCSV", providers: [.apt(["libcsv-dev"])]),
         .systemLibrary(name: "CCurl", path: "Sources/C/CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
         .systemLibrary(name: "CMalloc", path: "Sources/C/CMalloc"),
         .systemLibrary(name: "CMicroHTTPD", path: "Sources/C/CMicroHTTPD", providers: [.apt(["libmicrohttpd-dev"])]),
@@ -121,6 +122,7 @@ let package = Package(
         module("PrometheusClient", on: .app, imports: ["HTTPTransport", "KubernetesAPI"]),
         module("GPUUsage", on: .app, imports: ["PrometheusClient", "SchedulingModel"]),
         module("Services", on: .app),
+        module("CSV", on: .app, imports: ["CCSV", "ServingAdvisor"]),
         module("HTTPServing", on: .app, imports: ["CMicroHTTPD", "COpenSSL", "Services"]),
         module(
             "SchedulerExtender", on: .app,
@@ -166,7 +168,7 @@ let package = Package(
         module(
             "Advising", on: .app,
             imports: [
-                "BerthSettings", "ClusterImport", "CommandIO", "KubernetesAPI", "KubernetesClient", "PlanReport",
+                "BerthSettings", "CSV", "ClusterImport", "CommandIO", "KubernetesAPI", "KubernetesClient", "PlanReport",
                 "Primitives", "PrometheusClient", "SchedulingModel", "ServingAdvisor",
             ]),
         module(
@@ -181,7 +183,7 @@ let package = Package(
         module(
             "TraceReplay", on: .app,
             imports: [
-                "CapacityPlanner", "ControlLoop", "KubernetesAPI", "SchedulingCycle", "SchedulingModel",
+                "CSV", "CapacityPlanner", "ControlLoop", "KubernetesAPI", "SchedulingCycle", "SchedulingModel",
                 "ServingAdvisor",
             ]),
         module(
@@ -362,7 +364,9 @@ let package = Package(
             resources: [.copy("Scenarios")]),
         tests("SchedulingModelTests", imports: ["SchedulingModel", "TestSupport"]),
         tests("ServicesTests", imports: ["Services"]),
-        tests("ServingAdvisorTests", imports: ["CapacityPlanner", "SchedulingModel", "ServingAdvisor", "TestSupport"]),
+        tests(
+            "ServingAdvisorTests",
+            imports: ["CSV", "CapacityPlanner", "SchedulingModel", "ServingAdvisor", "TestSupport"]),
         tests(
             "SimulationTests",
             imports: ["CapacityPlanner", "ControlLoop", "SchedulingModel", "Simulation", "TestSupport"]),

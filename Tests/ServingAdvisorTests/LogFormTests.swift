@@ -1,3 +1,4 @@
+import CSV
 import Testing
 
 @testable import ServingAdvisor
@@ -6,7 +7,7 @@ import Testing
 private func read(
     _ text: String, _ options: TrafficOptions = TrafficOptions()
 ) throws -> (traffic: Traffic, reader: TrafficReader) {
-    var reader = TrafficReader(options: options)
+    var reader = TrafficReader(options: options, tables: CSVSplitter())
     try Array(text.utf8).withUnsafeBufferPointer { try reader.append($0) }
     return (try reader.finish(), reader)
 }

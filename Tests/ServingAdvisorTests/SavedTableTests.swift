@@ -1,3 +1,4 @@
+import CSV
 import Testing
 
 @testable import ServingAdvisor
@@ -10,7 +11,7 @@ struct SavedTableTests {
     ]
 
     private static func read(_ lines: [String], ending: String = "\n") throws -> (Traffic, TrafficReader) {
-        var reader = TrafficReader()
+        var reader = TrafficReader(tables: CSVSplitter())
         let bytes = Array(lines.map { $0 + ending }.joined().utf8)
         for start in stride(from: 0, to: bytes.count, by: 7) {
             try bytes[start..<min(start + 7, bytes.count)].withUnsafeBufferPointer { try reader.append($0) }
@@ -26,7 +27,12 @@ struct SavedTableTests {
             $0.split(separator: ",", omittingEmptySubsequences: false).joined(separator: "\t")
         },
         ["time,requests,request_time,note", "UTC,count,ms,"] + rows.map { $0.replacing(",200,", with: ",200.0,") },
-        ["Here is the export", "```csv", header] + rows + ["```"],
+        ["Traffic report", header] + rows,
+        ["Traffic report,", "", header.uppercased()] + rows,
+        ["Requests; all regions", "From,2023-11-16", "Exported,03/04/2024", header] + rows,
+        ["Traffic over time, by minute"] + ([header] + rows).map { $0.replacing(",", with: ";") },
+        [header, rows[0], header, rows[1], rows[2]],
+        [header, rows[0] + #" 5" disk"#, rows[1], rows[2]],
         [",,,", header, ",,,", rows[0], #""","","","""#, "", rows[1], rows[2], ",,,"],
         [header, #"2023-11-16 18:15:00,60,200,"one"#, "", "# two,", #"""three"" four""#, rows[1], rows[2]],
         [#"time,requests,latency_ms,"a long"#, #"name""#] + rows,

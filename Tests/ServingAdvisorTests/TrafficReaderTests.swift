@@ -1,3 +1,4 @@
+import CSV
 import Testing
 
 @testable import ServingAdvisor
@@ -8,7 +9,7 @@ struct TrafficReaderTests {
     private func read(
         _ text: String, _ options: TrafficOptions = TrafficOptions()
     ) throws -> (traffic: Traffic, bad: [TrafficProblem]) {
-        var reader = TrafficReader(options: options)
+        var reader = TrafficReader(options: options, tables: CSVSplitter())
         let bytes = Array(text.utf8)
         for start in stride(from: 0, to: bytes.count, by: 7) {
             try bytes[start..<min(start + 7, bytes.count)].withUnsafeBufferPointer { try reader.append($0) }
@@ -134,7 +135,7 @@ struct TrafficReaderTests {
         ] as [(String, Double?)])
     func durations(column: String, seconds: Double?) throws {
         let parts = column.split(separator: ",")
-        var reader = TrafficReader()
+        var reader = TrafficReader(tables: CSVSplitter())
         let text = "time,path,\(parts[0])\n2026-03-02T10:00:00Z,/a,\(parts[1])\n2026-03-02T10:00:09Z,/a,\(parts[1])\n"
         try Array(text.utf8).withUnsafeBufferPointer { try reader.append($0) }
         _ = try reader.finish()

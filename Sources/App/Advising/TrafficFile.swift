@@ -1,3 +1,4 @@
+import CSV
 import CommandIO
 import FoundationEssentials
 import KubernetesAPI
@@ -41,7 +42,7 @@ enum TrafficFile {
         let descriptor = path == "-" ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw Self.unreadable(path) }
         defer { if descriptor != STDIN_FILENO { close(descriptor) } }
-        var reader = TrafficReader(options: options)
+        var reader = TrafficReader(options: options, tables: CSVSplitter())
         var inflater: GzipInflater?
         var lines = TrafficLines(path: path)
         var part = [UInt8](repeating: 0, count: Self.partSize)

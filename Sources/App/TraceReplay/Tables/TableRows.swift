@@ -1,3 +1,6 @@
+import CSV
+import ServingAdvisor
+
 /// Splits separated values into rows and cells, as spreadsheets and people write them.
 ///
 /// The separator is a comma, semicolon, tab or vertical bar. A cell in quotes may contain separators, doubled quotes and
@@ -24,6 +27,7 @@ struct TableRows: Sequence, IteratorProtocol {
     }
 
     private let bytes: [UInt8]
+    private let tables = CSVSplitter()
     private var position = 0
     private var line = 1
     /// Nil until the first row is read.
@@ -32,7 +36,6 @@ struct TableRows: Sequence, IteratorProtocol {
     private var columns: [Range<Int>] = []
     private let isHeader: (([String]) -> Bool)?
 
-    private static let quote = UInt8(ascii: "\"")
     private static let space = UInt8(ascii: " ")
     private static let lineFeed = UInt8(ascii: "\n")
     private static let byteOrderMark = Array("\u{feff}".utf8)
@@ -62,12 +65,14 @@ struct TableRows: Sequence, IteratorProtocol {
                 (self.position, self.line) = (text.endIndex + 1, self.line + 1)
                 continue
             }
-            let isHeader = self.isKnownHeader(text)
-            if isHeader { (self.separator, self.columns) = (nil, []) }
-            let separator = self.separator ?? Self.separator(of: text)
+            let known: UInt8? = self.isHeader.flatMap { isHeader in
+                self.separator(of: text) { !Row(line: self.line, cells: $0).hasNumbers && isHeader($0) }
+            }
+            if known != nil { self.columns = [] }
+            let separator: UInt8 = known ?? self.separator ?? self.separator(of: text) { _ in true } ?? Self.space
             self.separator = separator
             let line = self.line
-            var row = Row(line: line, cells: [], isHeader: isHeader)
+            var row = Row(line: line, cells: [], isHeader: known != nil)
             row.hasSemicolons = separator == UInt8(ascii: ";")
             if separator == Self.space {
                 row.cells = self.alignedCells(text)
@@ -86,16 +91,12 @@ struct TableRows: Sequence, IteratorProtocol {
         return text.allSatisfy { $0 <= 0x20 || "-+|:,;".utf8.contains($0) } || self.remarks.contains(where: text.starts)
     }
 
-    /// The most frequent separator of the header.
-    private static func separator(of header: ArraySlice<UInt8>) -> UInt8 {
-        let counts = ",;\t|".utf8.map { byte in (byte: byte, count: header.count { $0 == byte }) }
-        return counts.filter { $0.count > 0 }.max { $0.count < $1.count }?.byte ?? Self.space
-    }
-
-    private func isKnownHeader(_ line: ArraySlice<UInt8>) -> Bool {
-        guard let isHeader else { return false }
-        let row = Row(line: self.line, cells: line.split(separator: Self.separator(of: line)).map(Self.trimmed))
-        return !row.hasNumbers && isHeader(row.cells)
+    /// The separator with which the line is a header that `isKnown` accepts; a space only if it has no other.
+    private func separator(of line: ArraySlice<UInt8>, isKnown: ([String]) -> Bool) -> UInt8? {
+        guard line.contains(where: ",;\t|".utf8.contains) else {
+            return isKnown(line.split(separator: Self.space).map(Self.trimmed)) ? Self.space : nil
+        }
+        return line.withUnsafeBufferPointer { self.tables.header($0, isKnown: isKnown)?.separator }
     }
 
     /// Empty unless the line is a rule such as `----- ---`.
@@ -112,34 +113,27 @@ struct TableRows: Sequence, IteratorProtocol {
         return self.columns.map { Self.trimmed(line.dropFirst($0.lowerBound).prefix($0.count)) }
     }
 
+    /// Reads one line, and further ones while a quote is open.
     private mutating func readCells(_ separator: UInt8) -> (cells: [String], hasOpenQuote: Bool) {
-        var cells: [String] = []
-        var cell: [UInt8] = []
-        var isQuoted = false
-        while self.position < self.bytes.count {
-            let byte = self.bytes[self.position]
-            self.position += 1
-            if byte == Self.lineFeed { self.line += 1 }
-            if byte == Self.quote, isQuoted {
-                isQuoted = self.bytes[self.position...].first == Self.quote
-                guard isQuoted else { continue }
-                self.position += 1
-                cell.append(byte)
-            } else if byte == Self.quote, cell.allSatisfy({ $0 <= 0x20 }) {
-                isQuoted = true
-            } else if !isQuoted, byte == Self.lineFeed {
-                break
-            } else if !isQuoted, byte == separator {
-                cells.append(Self.trimmed(cell[...]))
-                cell = []
-            } else {
-                cell.append(byte)
+        let start: Int = self.position
+        var cells: [UnsafeBufferPointer<UInt8>] = []
+        func split(_ row: ArraySlice<UInt8>) -> RowQuoting {
+            row.dropLast(row.last == 0x0D ? 1 : 0).withUnsafeBufferPointer {
+                self.tables.split($0, at: separator, into: &cells)
             }
         }
-        return (cells + [Self.trimmed(cell[...])], isQuoted)
+        var (isOpen, lineCount): (Bool, Int) = (false, 0)
+        repeat {
+            let text: ArraySlice<UInt8> = self.bytes[self.position...].prefix { $0 != Self.lineFeed }
+            isOpen = split(isOpen ? [UInt8(ascii: "\"")] + text : text) == .open
+            (self.position, lineCount) = (text.endIndex + 1, lineCount + 1)
+        } while isOpen && self.position < self.bytes.count
+        if lineCount > 1 { isOpen = split(self.bytes[start..<self.position - 1]) != .closed }
+        self.line += lineCount
+        return (cells.map(Self.trimmed), isOpen)
     }
 
-    private static func trimmed(_ cell: ArraySlice<UInt8>) -> String {
+    private static func trimmed(_ cell: some Collection<UInt8>) -> String {
         var text = String(decoding: cell, as: UTF8.self).drop(while: \.isWhitespace)
         while text.last?.isWhitespace == true { text.removeLast() }
         return String(text)

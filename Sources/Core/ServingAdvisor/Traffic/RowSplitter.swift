@@ -1,4 +1,4 @@
-/// Splits a line into fields. The fields refer to the line's memory; nothing is copied.
+/// Splits a line of a table or a log into fields. They are valid until the next line is split.
 struct RowSplitter {
     enum Form: Hashable {
         case separated(UInt8)
@@ -60,13 +60,14 @@ struct RowSplitter {
         return .separated(self.space)
     }
 
-    mutating func split(_ line: Bytes) {
+    mutating func split(_ line: Bytes, tables: any CellSplitter) {
         self.fields.removeAll(keepingCapacity: true)
         self.keys.removeAll(keepingCapacity: true)
         switch self.form {
         case .json: self.splitObject(line)
         case .pairs: self.splitPairs(line)
-        case .separated(let separator): self.splitRow(line, separator)
+        case .separated(Self.space): self.splitWords(line)
+        case .separated(let separator): tables.split(line, at: separator, into: &self.fields)
         }
     }
 
@@ -78,37 +79,27 @@ struct RowSplitter {
         return Bytes(start: start, count: end - start + self.fields[last].count)
     }
 
-    // MARK: Separated values
+    // MARK: Access logs
 
-    private mutating func splitRow(_ line: Bytes, _ separator: UInt8) {
+    /// Splits at runs of spaces. Brackets count as quotes, because web servers put them around time stamps.
+    private mutating func splitWords(_ line: Bytes) {
         var start = 0
-        while start <= line.count {
+        while start < line.count {
             var end = start
-            if start < line.count, let closing = self.closing(of: line[start], separator) {
-                end = start + 1
+            if line[start] == Self.quote || line[start] == UInt8(ascii: "[") {
+                let closing: UInt8 = line[start] == Self.quote ? Self.quote : UInt8(ascii: "]")
+                end += 1
                 // A doubled quote is part of the field, and needs no unescaping here.
                 while end < line.count, line[end] != closing || (end + 1 < line.count && line[end + 1] == closing) {
                     end += line[end] == closing ? 2 : 1
                 }
-                end = min(end, line.count)
                 self.fields.append(line.part(start + 1, end))
-                while end < line.count, line[end] != separator { end += 1 }
-            } else {
-                while end < line.count, line[end] != separator { end += 1 }
-                self.fields.append(line.part(start, end).trimmed)
             }
-            start = end + 1
-            // Several spaces count as one separator.
-            while separator == Self.space, start < line.count, line[start] == separator { start += 1 }
-            if separator == Self.space, start >= line.count { return }
+            let next: Int = line.position(of: Self.space, from: end) ?? line.count
+            if end == start { self.fields.append(line.part(start, next).trimmed) }
+            start = next
+            while start < line.count, line[start] == Self.space { start += 1 }
         }
-    }
-
-    /// The byte that closes a field that starts with `byte`; nil if the field is not quoted. Brackets count as quotes,
-    /// because web servers put them around time stamps that contain spaces.
-    private func closing(of byte: UInt8, _ separator: UInt8) -> UInt8? {
-        if byte == Self.quote { return Self.quote }
-        return byte == UInt8(ascii: "[") && separator == Self.space ? UInt8(ascii: "]") : nil
     }
 
     // MARK: Names beside values

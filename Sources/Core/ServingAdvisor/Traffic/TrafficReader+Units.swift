@@ -7,9 +7,6 @@ extension TrafficReader {
         "bytes",
     ]
 
-    /// Whether the line begins or ends a block of code in Markdown.
-    static func isFence(_ line: Bytes) -> Bool { line.starts(with: "```".utf8) || line.starts(with: "~~~".utf8) }
-
     /// Whether the line has only empty cells, or is a rule below a header.
     static func isEmptyRow(_ line: Bytes) -> Bool { line.allSatisfy { $0 <= 0x20 || ",;|\"-:".utf8.contains($0) } }
 

@@ -13,6 +13,7 @@ public struct TrafficReader {
     public private(set) var notes: [TrafficNote] = []
 
     private let options: TrafficOptions
+    private let tables: any CellSplitter
     var parser: TimestampParser
     var lineNumber = 0
     /// The start of a line whose end has not been read yet.
@@ -24,6 +25,8 @@ public struct TrafficReader {
     /// The keys as written in the file, for JSON and `key=value` lines.
     var paths: [[UInt8]] = []
     private var splitter: RowSplitter?
+    /// Whether `names` are from a header with a known time column.
+    private var hasKnownHeader: Bool = false
     var layout: RowLayout?
     var needed: [Int] = []
     var tally = TrafficTally()
@@ -43,10 +46,13 @@ public struct TrafficReader {
     /// The maximum length of a line in bytes. A file with a longer line has no line ends or is not a traffic file.
     private static let longestLine = 1 << 20
     static let longestPreamble = 50
+    /// How many lines with a date may be above a header, such as the period of a report.
+    private static let datedTitleLimit: Int = 2
     static let exampleLimit = 5
     private static let strangeLineLimit = 5
 
-    public init(options: TrafficOptions = TrafficOptions()) {
+    public init(options: TrafficOptions = TrafficOptions(), tables: any CellSplitter) {
+        self.tables = tables
         self.options = options
         self.parser = TimestampParser(dateOrder: options.dateOrder, timeUnit: options.timeUnit)
     }
@@ -106,7 +112,7 @@ public struct TrafficReader {
     // MARK: Lines
 
     private mutating func take(_ line: Bytes) throws(TrafficProblem) {
-        guard let rows = self.quotedCells.rows(endingWith: line, in: self.splitter?.form) else {
+        guard let rows = self.quotedCells.rows(endingWith: line, in: self.splitter?.form, tables: self.tables) else {
             return try self.read(line)
         }
         try self.read(rows)
@@ -161,23 +167,50 @@ public struct TrafficReader {
         }
         if line.isEmpty || line.first == UInt8(ascii: "#") { return self.readComment(line) }
         if Self.isEmptyRow(line) { return }
-        if Self.isFence(line) {
-            // Text before the block is not its header.
-            if self.rowCount == 0 { (self.names, self.splitter, self.preamble) = ([], nil, nil) }
-            return
-        }
         // Excel may write the separator in the first line.
         if self.lineNumber == 1, line.count == 5, line.text.lowercased().hasPrefix("sep=") { return }
         if self.splitter == nil { self.splitter = RowSplitter(form: self.form(of: line)) }
-        self.splitter?.split(line)
-        guard let row = self.splitter else { return }
+        let tables: any CellSplitter = self.tables
+        self.splitter?.split(line, tables: tables)
+        guard var row = self.splitter else { return }
         if self.layout == nil, self.takeUnits(row, offset: whole.prefix { $0 == 0x09 }.count) { return }
+        if self.mayFindHeader, !row.form.hasNames {
+            if self.takeHeader(line) { return }
+            // The search has overwritten the fields.
+            self.splitter?.split(line, tables: tables)
+            row = self.splitter ?? row
+        }
         if self.layout == nil, try !self.findLayout(row) { return }
         guard let layout else { return }
         let before = self.badRowCount
         try self.readRow(row, layout, line)
         self.strangeLines = self.badRowCount > before ? self.strangeLines + [Array(line)] : []
         if self.strangeLines.count == Self.strangeLineLimit { try self.beginAgain() }
+    }
+
+    private var mayFindHeader: Bool {
+        self.lineNumber <= Self.longestPreamble && self.rowCount <= (self.hasKnownHeader ? 0 : Self.datedTitleLimit)
+    }
+
+    /// Restarts reading if the line is a header: it names a time column, and has no time stamp. All lines above it are
+    /// titles.
+    private mutating func takeHeader(_ line: Bytes) -> Bool {
+        let timeNames: [String] = self.options.timeColumn.map { [ColumnName($0).plain] } ?? LayoutFinder.timeNames
+        var parser: TimestampParser = self.parser
+        func isTime(_ cell: String) -> Bool {
+            let reading = Array(cell.utf8).withUnsafeBufferPointer { parser.read($0) }
+            return reading != .unreadable && reading != .ambiguousUnit
+        }
+        let header = self.tables.header(line) { cells in
+            cells.contains { timeNames.contains(ColumnName($0).plain) } && !cells.contains(where: isTime)
+        }
+        guard let header else { return false }
+        var fresh = TrafficReader(options: self.options, tables: self.tables)
+        (fresh.rest, fresh.isEndless, fresh.lineNumber) = (self.rest, self.isEndless, self.lineNumber)
+        (fresh.names, fresh.hasKnownHeader) = (header.names.map(ColumnName.init), true)
+        fresh.splitter = RowSplitter(form: .separated(header.separator))
+        self = fresh
+        return true
     }
 
     /// Restarts reading at `strangeLines`. A program's startup messages may have time stamps too, so the format may
@@ -188,7 +221,7 @@ public struct TrafficReader {
         guard self.names.isEmpty, self.rowCount <= Self.longestPreamble, self.beginnings < Self.exampleLimit else {
             return
         }
-        var fresh = TrafficReader(options: self.options)
+        var fresh = TrafficReader(options: self.options, tables: self.tables)
         fresh.beginnings = self.beginnings + 1
         fresh.lineNumber = self.lineNumber - lines.count
         for line in lines {

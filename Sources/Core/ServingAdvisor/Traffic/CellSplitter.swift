@@ -1,0 +1,38 @@
+/// Splits a row of separated values into cells. A library does that, so the caller supplies it.
+public protocol CellSplitter {
+    /// Replaces `cells` with the cells of the row, without their quotes and the spaces around them.
+    ///
+    /// The cells lie in one buffer, in order, with one space between them. They are valid until the next call.
+    @discardableResult
+    func split(
+        _ row: UnsafeBufferPointer<UInt8>, at separator: UInt8, into cells: inout [UnsafeBufferPointer<UInt8>]
+    ) -> RowQuoting
+}
+
+/// How the quotes of a row end.
+public enum RowQuoting: Sendable {
+    case closed
+    /// The last cell may continue on the next line.
+    case open
+    /// A quote is in the middle of a cell.
+    case stray
+}
+
+extension CellSplitter {
+    /// Tries comma, semicolon, tab and vertical bar on a line that may be a table's header.
+    ///
+    /// - Returns: The separator that gives at least two names, which `isKnown` accepts. Of several, the one that gives
+    ///   the most names, and then the first.
+    public func header(
+        _ line: UnsafeBufferPointer<UInt8>, isKnown: ([String]) -> Bool
+    ) -> (separator: UInt8, names: [String])? {
+        var best: (separator: UInt8, names: [String])?
+        var cells: [Bytes] = []
+        for separator in ",;\t|".utf8 where line.contains(separator) {
+            self.split(line, at: separator, into: &cells)
+            let names: [String] = cells.map(\.text)
+            if names.count > best?.names.count ?? 1, isKnown(names) { best = (separator, names) }
+        }
+        return best
+    }
+}
