@@ -60,6 +60,7 @@ let package = Package(
             cSettings: [.define("BERTH_COMMIT", to: "\"\(Context.environment["BERTH_COMMIT"] ?? "unknown")\"")]),
         .target(name: "CJSONDocument", path: "Sources/C/CJSONDocument", linkerSettings: [.linkedLibrary("simdjson")]),
         .target(name: "CPageFiles", path: "Sources/C/CPageFiles"),
+        .target(name: "CRegex", path: "Sources/C/CRegex", linkerSettings: [.linkedLibrary("re2")]),
 
         module("Primitives", on: .core),
         module("SchedulingModel", on: .core, imports: ["Primitives"]),
@@ -89,7 +90,7 @@ let package = Package(
                 "CJSONDocument", "Primitives",
                 .product(name: "Yams", package: "Yams"),
             ]),
-        module("CEL", on: .kubernetes, imports: ["KubernetesAPI"]),
+        module("CEL", on: .kubernetes, imports: ["CRegex", "KubernetesAPI"]),
         module("HTTPTransport", on: .kubernetes, imports: ["CCurl"]),
         module("KubernetesClient", on: .kubernetes, imports: ["HTTPTransport", "KubernetesAPI"]),
         module("BerthSettings", on: .kubernetes, imports: ["KubernetesAPI", "SchedulingModel"]),

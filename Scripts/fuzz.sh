@@ -32,6 +32,7 @@ for source in "$yams"/Sources/CYaml/src/*.c; do
 done
 "$clang" "${sanitize[@]}" -std=c++17 -ISources/C/CJSONDocument/include \
     -c Sources/C/CJSONDocument/CJSONDocument.cpp -o "$scratch/objects/CJSONDocument.o"
+"$clang" "${sanitize[@]}" -std=c++17 -ISources/C/CRegex/include -c Sources/C/CRegex/CRegex.cpp -o "$scratch/objects/CRegex.o"
 
 # The modules that bytes from outside pass through, in the order of their imports. As in Package.swift, but
 # instrumented; not optimised, which builds in a fraction of the time and traps on the same things.
@@ -55,7 +56,7 @@ export ASAN_OPTIONS=detect_leaks=0:malloc_context_size=0
 build() {
     local target=$1 source=${programs[$1]}
     swiftc "${swift_flags[@]}" -module-name "$source" -emit-object -o "$scratch/$source.o" "Fuzz/$source.swift"
-    swiftc -sanitize=fuzzer,address -use-ld=lld "$scratch/$source.o" "$scratch"/objects/*.o -lsimdjson -lcurl -lstdc++ \
+    swiftc -sanitize=fuzzer,address -use-ld=lld "$scratch/$source.o" "$scratch"/objects/*.o -lsimdjson -lre2 -lcurl -lstdc++ \
         -o "$scratch/$target-fuzz"
 }
 fuzz() {

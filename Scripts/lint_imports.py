@@ -22,7 +22,7 @@ MODULES = {
     "PlacementSolver": {"SchedulingModel"},
     "PlacementVerifier": {"SchedulingModel"},
     "PlanReport": {"KueueAdmission", "Primitives", "SchedulingModel"},
-    "CEL": {"KubernetesAPI"},
+    "CEL": {"CRegex", "KubernetesAPI"},
     "GPUUsage": {"SchedulingModel", "PrometheusClient"},
     "CloudProviders": {"SchedulingModel", "NodeOrders", "HTTPTransport", "Digests", "KubernetesAPI", "KubernetesClient", "BerthSettings",
                        "Primitives", "FoundationEssentials"},

@@ -78,7 +78,7 @@ struct ExpressionTests {
         "'tacocat'.substring(4)": "'cat'", "'tacocat'.substring(0, 4)": "'taco'", "'tacocat'.charAt(7)": "''",
         "'abc'.substring(3, 2)": "error: invalid substring range. start: 3, end: 2", "' a \t'.trim()": "'a'",
         "'é' == 'e\\u0301'": "false", "'a123b45'.findAll('[0-9]+')": "['123', '45']",
-        "'a123b'.find('[0-9]{2}')": "'12'",
+        "'a123b'.find('[0-9]{2}')": "'12'", "'éa'.findAll('a*')": "['', 'a']",
         // Lists and maps.
         "[1, 2, 3][1]": "2", "[1][1]": "error: index out of bounds: 1", "{'a': 1}.a + {'a': 1}['a']": "2",
         "{'a': 1}.b": "error: no such key: b", "{1: 2}[1u]": "2", "has({'a': 1}.a) && !has({'a': 1}.b)": "true",
@@ -159,7 +159,7 @@ struct ExpressionTests {
             ("'a", "line 1, column 1: Syntax error: token recognition error: an unterminated string"),
             ("a # b", "line 1, column 3: Syntax error: token recognition error at: '#'"),
             ("has(a)", "line 1, column 7: invalid argument to has() macro"),
-            ("'a'.matches('(')", "line 1, column 17: invalid matches argument: missing closing )"),
+            ("'a'.matches('(')", "line 1, column 17: invalid matches argument: missing )"),
             ("9223372036854775808", "line 1, column 1: invalid int literal"),
             ("", "line 1, column 1: Syntax error: unexpected end"),
         ])

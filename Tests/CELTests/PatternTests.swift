@@ -6,12 +6,7 @@ import Testing
 struct PatternTests {
     /// The leftmost match of the pattern, or nil.
     private func match(_ pattern: String, _ text: String) throws -> String? {
-        let scalars = Array(text.unicodeScalars)
-        return try Pattern(pattern).firstMatch(in: scalars).map { range in
-            var match = ""
-            match.unicodeScalars.append(contentsOf: scalars[range])
-            return match
-        }
+        try Pattern(pattern).firstMatch(in: text).map { String(decoding: Array(text.utf8)[$0], as: UTF8.self) }
     }
 
     @Test(
@@ -26,7 +21,8 @@ struct PatternTests {
             ("a.c", "a\nc a-c", "a-c"), ("(?s)a.c", "a\nc", "a\nc"), ("(?m)^b$", "a\nb\nc", "b"),
             ("[[:upper:]]+", "abCD", "CD"),
             ("a{,2}", "a{,2}", "a{,2}"), ("(a*)*b", "aaab", "aaab"), ("(|a)+", "aaa", ""), ("é.", "xéy", "éy"),
-            ("[\\w-]+", "!a-b!", "a-b"),
+            ("[\\w-]+", "!a-b!", "a-b"), ("\\pL+", "1é2", "é"), ("\\Qa.\\E", "ab a.", "a."), ("(?U)a+", "aa", "a"),
+            ("(?i)é", "É", "É"), ("(?<name>a)b", "ab", "ab"),
         ])
     func matches(pattern: String, text: String, expected: String) throws {
         #expect(try self.match(pattern, text) == expected)
@@ -40,8 +36,11 @@ struct PatternTests {
     }
 
     @Test(
-        "refuses what RE2 refuses",
-        arguments: ["(", ")", "a**", "*", "[a", "a{2,1}", "a{1001}", "\\", "[b-a]", "(?=a)", "\\y"])
+        "refuses what Go refuses",
+        arguments: [
+            "(", ")", "a**", "*", "[a", "a{2,1}", "a{1001}", "\\", "[b-a]", "(?=a)", "(?<=a)", "((a{500}){500}){500}",
+            "\\y",
+        ])
     func invalid(pattern: String) {
         do throws(Pattern.Problem) {
             _ = try Pattern(pattern)
@@ -52,8 +51,8 @@ struct PatternTests {
     }
 
     @Test(
-        "reports unsupported syntax",
-        arguments: ["\\pL", "\\Qa\\E", "(?U)a", "(?i)é", "((a{500}){500}){500}"])
+        "reports an expression that is too large",
+        arguments: ["\\pL{1000}", String(repeating: "\\PN|", count: 33), String(repeating: "[ab]{1000}", count: 100)])
     func unknown(pattern: String) {
         do throws(Pattern.Problem) {
             _ = try Pattern(pattern)

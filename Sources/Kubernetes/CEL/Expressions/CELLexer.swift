@@ -48,7 +48,7 @@ struct CELLexer {
 
     private mutating func token() throws(CELSyntaxError) -> CELToken? {
         while let next = self.peek() {
-            if ScalarSet.space.contains(next) {
+            if next.isSpace {
                 self.position += 1
             } else if self.starts(with: "//") {
                 while let next = self.peek(), next != "\n" { self.position += 1 }
@@ -59,11 +59,11 @@ struct CELLexer {
         guard let next = self.peek() else { return nil }
         let start = self.position
         if let text = try self.quoted() { return CELToken(kind: .value(text), offset: start) }
-        if ScalarSet.digit.contains(next) || next == "." && self.peek(1).map(ScalarSet.digit.contains) ?? false {
+        if next.isDigit || next == "." && self.peek(1)?.isDigit ?? false {
             return CELToken(kind: try self.number(), offset: start)
         }
-        if ScalarSet.word.contains(next) {
-            return CELToken(kind: .name(self.take { ScalarSet.word.contains($0) }), offset: start)
+        if next.isInWord {
+            return CELToken(kind: .name(self.take { $0.isInWord }), offset: start)
         }
         for sign in ["&&", "||", "==", "!=", "<=", ">="] where self.starts(with: sign) {
             self.position += 2
@@ -91,23 +91,23 @@ struct CELLexer {
         let start = self.position
         if self.starts(with: "0x") || self.starts(with: "0X") {
             self.position += 2
-            let digits = self.take { ScalarSet.named("xdigit")?.contains($0) ?? false }
+            let digits = self.take { $0.isHexDigit }
             return try self.whole(digits, radix: 16, from: start)
         }
-        var digits = self.take { ScalarSet.digit.contains($0) }
+        var digits = self.take { $0.isDigit }
         var isWhole = true
-        if self.peek() == ".", self.peek(1).map(ScalarSet.digit.contains) ?? false {
+        if self.peek() == ".", self.peek(1)?.isDigit ?? false {
             isWhole = false
             self.position += 1
-            digits += "." + self.take { ScalarSet.digit.contains($0) }
+            digits += "." + self.take { $0.isDigit }
         }
         if self.peek() == "e" || self.peek() == "E" {
             let signLength = self.peek(1) == "+" || self.peek(1) == "-" ? 1 : 0
-            if self.peek(1 + signLength).map(ScalarSet.digit.contains) ?? false {
+            if self.peek(1 + signLength)?.isDigit ?? false {
                 isWhole = false
                 digits += "e" + (self.peek(1) == "-" ? "-" : "")
                 self.position += 1 + signLength
-                digits += self.take { ScalarSet.digit.contains($0) }
+                digits += self.take { $0.isDigit }
             }
         }
         if isWhole { return try self.whole(digits, radix: 10, from: start) }
@@ -186,7 +186,7 @@ extension CELLexer {
         if digits.radix == 16 { self.position += 1 }
         var text = ""
         for _ in 0..<digits.count {
-            guard let digit = self.peek(), ScalarSet.word.contains(digit) else {
+            guard let digit = self.peek(), digit.isInWord else {
                 throw self.error("invalid escape sequence", at: place)
             }
             text.unicodeScalars.append(digit)

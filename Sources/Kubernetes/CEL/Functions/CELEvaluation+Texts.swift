@@ -1,11 +1,10 @@
 extension CELEvaluation {
-    func matchCost(_ text: Int, _ pattern: Pattern) -> Int { (text + 10) / 10 * ((pattern.instructions.count + 3) / 4) }
+    func matchCost(_ text: Int, _ pattern: Pattern) -> Int { (text + 10) / 10 * ((pattern.instructionCount + 3) / 4) }
 
     mutating func matches(_ value: CELValue, _ pattern: Pattern) throws(CELFault) -> Bool {
         guard case .string(let text) = value else { throw .noSuchOverload }
-        let scalars = Array(text.unicodeScalars)
-        try self.charge(self.matchCost(scalars.count, pattern))
-        return pattern.firstMatch(in: scalars) != nil
+        try self.charge(self.matchCost(text.utf8.count, pattern))
+        return pattern.occurs(in: text)
     }
 
     mutating func text(_ function: CELFunction, _ arguments: [CELValue]) throws(CELFault) -> CELValue {
@@ -31,7 +30,7 @@ extension CELEvaluation {
         switch (function, arguments.count) {
         case (.startsWith, 2): return .boolean(text.utf8.starts(with: other.utf8))
         case (.endsWith, 2): return .boolean(text.utf8.reversed().starts(with: other.utf8.reversed()))
-        case (.matches, 2): return .boolean(try self.matches(arguments[0], try Self.pattern(other)))
+        case (.matches, 2): return .boolean(try self.matches(arguments[0], try self.pattern(other)))
         case (.find, 2), (.findAll, 2...3): return try self.found(function, text, other, arguments.dropFirst(2).first)
         default: return try self.search(function, Array(text.unicodeScalars), Array(other.unicodeScalars), arguments)
         }
@@ -150,7 +149,9 @@ extension CELEvaluation {
 
     // MARK: Regular expressions
 
-    private static func pattern(_ text: String) throws(CELFault) -> Pattern {
+    private mutating func pattern(_ text: String) throws(CELFault) -> Pattern {
+        // A few bytes can name a large Unicode class, which takes long to compile.
+        try self.charge(text.utf8.count * 100)
         do throws(Pattern.Problem) {
             return try Pattern(text)
         } catch {
@@ -164,17 +165,20 @@ extension CELEvaluation {
     private mutating func found(
         _ function: CELFunction, _ text: String, _ expression: String, _ limit: CELValue?
     ) throws(CELFault) -> CELValue {
-        let pattern = try Self.pattern(expression)
-        let scalars = Array(text.unicodeScalars)
+        let pattern = try self.pattern(expression)
+        let bytes: [UInt8] = Array(text.utf8)
         let limit = function == .find ? 1 : try self.limit(limit)
         var (matches, start, last): ([CELValue], Int, Int) = ([], 0, -1)
-        while start <= scalars.count, matches.count < limit {
-            try self.charge(self.matchCost(scalars.count, pattern))
-            guard let match = pattern.firstMatch(in: scalars, from: start) else { break }
+        while start <= bytes.count, matches.count < limit {
+            try self.charge(self.matchCost(bytes.count, pattern))
+            guard let match = pattern.firstMatch(in: text, from: start) else { break }
             // An empty match directly after another match does not count.
-            if !match.isEmpty || match.lowerBound != last { matches.append(.string(String(scalars[match]))) }
+            if !match.isEmpty || match.lowerBound != last {
+                matches.append(.string(String(decoding: bytes[match], as: UTF8.self)))
+            }
             last = match.upperBound
             start = match.isEmpty ? match.upperBound + 1 : match.upperBound
+            while start < bytes.count, UTF8.isContinuation(bytes[start]) { start += 1 }
         }
         return function == .find ? matches.first ?? .string("") : .list(matches)
     }

@@ -50,7 +50,7 @@ public struct SemanticVersion: Hashable, Comparable, Sendable {
 
     private static func isIdentifier(_ text: Substring) -> Bool {
         !text.isEmpty
-            && text.unicodeScalars.allSatisfy { $0 == "-" || $0 != "_" && ScalarSet.word.contains($0) }
+            && text.unicodeScalars.allSatisfy { $0 == "-" || $0 != "_" && $0.isInWord }
     }
 
     private static func normalized(_ text: Substring) -> String? {

@@ -50,7 +50,7 @@ struct HyperNodeTree: Equatable {
                 case .node(let node): self.ownersByNode[node, default: []].append(name)
                 case .nodes(let pattern):
                     // As in Volcano, an invalid pattern selects nothing.
-                    if let expression = try? Pattern(pattern, isForNames: true) {
+                    if let expression = try? Pattern(pattern) {
                         self.selectors.append((name, .pattern(expression)))
                     }
                 case .labeledNodes(let labels):
