@@ -51,6 +51,7 @@ let package = Package(
     targets: [
         .systemLibrary(name: "CCSV", path: "Sources/C/CCSV", providers: [.apt(["libcsv-dev"])]),
         .systemLibrary(name: "CCurl", path: "Sources/C/CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
+        .systemLibrary(name: "CExpat", path: "Sources/C/CExpat", providers: [.apt(["libexpat1-dev"])]),
         .systemLibrary(name: "CMalloc", path: "Sources/C/CMalloc"),
         .systemLibrary(name: "CMicroHTTPD", path: "Sources/C/CMicroHTTPD", providers: [.apt(["libmicrohttpd-dev"])]),
         .systemLibrary(name: "COpenSSL", path: "Sources/C/COpenSSL", providers: [.apt(["libssl-dev"])]),
@@ -113,8 +114,8 @@ let package = Package(
         module(
             "CloudProviders", on: .cloud,
             imports: [
-                "BerthSettings", "Digests", "HTTPTransport", "KubernetesAPI", "KubernetesClient", "NodeOrders",
-                "Primitives", "SchedulingModel",
+                "BerthSettings", "CExpat", "Digests", "HTTPTransport", "KubernetesAPI", "KubernetesClient",
+                "NodeOrders", "Primitives", "SchedulingModel",
             ]),
 
         module("PlanReport", on: .app, imports: ["KueueAdmission", "Primitives", "SchedulingModel"]),

@@ -25,7 +25,7 @@ MODULES = {
     "CEL": {"CRegex", "KubernetesAPI"},
     "GPUUsage": {"SchedulingModel", "PrometheusClient"},
     "CloudProviders": {"SchedulingModel", "NodeOrders", "HTTPTransport", "Digests", "KubernetesAPI", "KubernetesClient", "BerthSettings",
-                       "Primitives", "FoundationEssentials"},
+                       "Primitives", "FoundationEssentials", "CExpat"},
     "Simulation": {"Core"},
     # Without `openb`, `berth-loop` must build quickly.
     "ChaosBatches": {"Core", "Outside", "Simulation"},

@@ -15,7 +15,7 @@ struct XMLElementTests {
                 <!-- before -->
                 <Answer xmlns="http://ec2.amazonaws.com/doc/2016-11-15/">
                   <set>
-                    <item><key a="1">a &lt;&amp;&#x41;&#66;&gt; &unknown; &</key></item>
+                    <item><key a="1">a &lt;&amp;&#x41;&#66;&gt;</key></item>
                     <item><key><![CDATA[<b>]]></key></item>
                   </set>
                   <nothing/>
@@ -23,18 +23,18 @@ struct XMLElementTests {
                 </Answer>
                 """))
         #expect(root.name == "Answer")
-        #expect(root.list("set").map { $0.text("key") } == ["a <&AB> &unknown; &", "<b>"])
+        #expect(root.list("set").map { $0.text("key") } == ["a <&AB>", "<b>"])
         #expect(root.text("nothing") == nil && root.text("empty") == nil && root["nothing"] != nil)
         #expect(root.text.isEmpty)
-        #expect(root.first("key")?.text == "a <&AB> &unknown; &")
-        #expect(root[["set", "item", "key"]]?.text == "a <&AB> &unknown; &")
+        #expect(root.first("key")?.text == "a <&AB>")
+        #expect(root[["set", "item", "key"]]?.text == "a <&AB>")
     }
 
     @Test(
         "anything but one well-formed element is refused",
         arguments: [
             "", "text", "<a>", "<a></b>", "</a>", "<a", "<a><b></a></b>", "<>x</>", "<a><![CDATA[</a>",
-            "<!DOCTYPE a><a/>",
+            "<!DOCTYPE a><a/>", "<a>&unknown;</a>", "<a/><b/>",
             String(repeating: "<a>", count: 65) + String(repeating: "</a>", count: 65),
         ])
     func refuses(text: String) { #expect(self.parse(text) == nil) }
