@@ -22,7 +22,7 @@ MODULES = {
     "PlacementSolver": {"SchedulingModel"},
     "PlacementVerifier": {"SchedulingModel"},
     "PlanReport": {"KueueAdmission", "Primitives", "SchedulingModel"},
-    "CEL": {"CRegex", "KubernetesAPI"},
+    "CEL": {"CRegex", "Glibc", "KubernetesAPI"},
     "GPUUsage": {"SchedulingModel", "PrometheusClient"},
     "CloudProviders": {"SchedulingModel", "NodeOrders", "HTTPTransport", "Digests", "KubernetesAPI", "KubernetesClient", "BerthSettings",
                        "Primitives", "FoundationEssentials", "CExpat"},

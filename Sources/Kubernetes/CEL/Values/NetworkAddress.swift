@@ -1,3 +1,5 @@
+import Glibc
+
 /// An IP address.
 public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
     public let isVersion4: Bool
@@ -14,26 +16,12 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
     /// Parses an IPv4 or IPv6 address. Nil for invalid text, addresses with a zone and IPv4-mapped IPv6 addresses,
     /// which Kubernetes also refuses.
     public init?(_ text: String) {
-        if !text.utf8.contains(UInt8(ascii: ":")) {
-            guard let bits = Self.version4(text[...]) else { return nil }
-            self.init(isVersion4: true, bits: UInt128(bits))
-            return
-        }
-        guard let groups = Self.groups(of: text) else { return nil }
-        let bits = groups.reduce(UInt128(0)) { $0 << 16 | UInt128($1) }
+        let isVersion4: Bool = !text.utf8.contains(UInt8(ascii: ":"))
+        var bytes: UInt128 = 0
+        guard !text.utf8.contains(0), inet_pton(isVersion4 ? AF_INET : AF_INET6, text, &bytes) == 1 else { return nil }
+        let bits: UInt128 = UInt128(bigEndian: bytes) >> (isVersion4 ? 96 : 0)
         guard bits >> 32 != 0xFFFF else { return nil }
-        self.init(isVersion4: false, bits: bits)
-    }
-
-    private static func version4(_ text: Substring) -> UInt32? {
-        let parts = text.split(separator: ".", omittingEmptySubsequences: false)
-        guard parts.count == 4 else { return nil }
-        var bits: UInt32 = 0
-        for part in parts {
-            guard let byte = Self.number(part), byte <= 255 else { return nil }
-            bits = bits << 8 | UInt32(byte)
-        }
-        return bits
+        self.init(isVersion4: isVersion4, bits: bits)
     }
 
     /// Parses a decimal number of at most three digits, without leading zeros.
@@ -44,38 +32,8 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         return Int(text)
     }
 
-    /// The eight groups of an IPv6 address.
-    private static func groups(of text: String) -> [UInt16]? {
-        let gap = text.firstRange(of: "::")
-        guard let gap else {
-            let groups = Self.groups(text[...])
-            return groups?.count == 8 ? groups : nil
-        }
-        guard let head = Self.groups(text[..<gap.lowerBound]), let tail = Self.groups(text[gap.upperBound...]),
-            head.count + tail.count < 8
-        else { return nil }
-        return head + Array(repeating: 0, count: 8 - head.count - tail.count) + tail
-    }
-
-    private static func groups(_ text: Substring) -> [UInt16]? {
-        if text.isEmpty { return [] }
-        let parts = text.split(separator: ":", omittingEmptySubsequences: false)
-        var groups: [UInt16] = []
-        for (position, part) in parts.enumerated() {
-            // The last two groups may be written as an IPv4 address.
-            if position == parts.count - 1, part.contains("."), let bits = Self.version4(part) {
-                groups += [UInt16(bits >> 16), UInt16(truncatingIfNeeded: bits)]
-                continue
-            }
-            guard (1...4).contains(part.utf8.count), part.allSatisfy(\.isHexDigit),
-                let group = UInt16(part, radix: 16)
-            else { return nil }
-            groups.append(group)
-        }
-        return groups
-    }
-
-    /// The address as text. For IPv6, the longest run of zero groups is written as `::` (RFC 5952).
+    /// The address as text. For IPv6, the longest run of zero groups is written as `::` (RFC 5952). Unlike
+    /// `inet_ntop`, Go never writes the last two groups with dots.
     public var description: String {
         if self.isVersion4 { return [24, 16, 8, 0].map { "\(self.bits >> $0 & 0xFF)" }.joined(separator: ".") }
         let groups = (0..<8).map { UInt16(truncatingIfNeeded: self.bits >> ((7 - $0) * 16)) }
