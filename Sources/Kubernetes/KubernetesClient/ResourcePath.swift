@@ -61,9 +61,9 @@ struct Query {
     var text: String { self.pairs.isEmpty ? "" : "?" + self.pairs.joined(separator: "&") }
 }
 
-enum PercentEncoding {
-    /// Encodes all characters except RFC 3986's unreserved ones.
-    static func encode(_ text: String) -> String {
+package enum PercentEncoding {
+    /// Encodes all characters except RFC 3986's unreserved ones, as AWS signatures require too.
+    package static func encode(_ text: String) -> String {
         let digits = Array("0123456789ABCDEF")
         var result = ""
         for byte in text.utf8 {

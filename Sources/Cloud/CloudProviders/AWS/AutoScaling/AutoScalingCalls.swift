@@ -1,4 +1,5 @@
 import KubernetesAPI
+import KubernetesClient
 import SchedulingModel
 
 /// The API calls to Auto Scaling, EKS and EC2 that `AutoScalingProvider` makes.
@@ -51,7 +52,7 @@ struct AutoScalingCalls: Sendable {
     func nodegroup(_ name: String) async throws(NodePoolError) -> JSONTree {
         guard let nodegroups = self.nodegroups else { return [:] }
         let path =
-            "/clusters/\(AWSPercentEncoding.encode(nodegroups.cluster))/node-groups/\(AWSPercentEncoding.encode(name))"
+            "/clusters/\(PercentEncoding.encode(nodegroups.cluster))/node-groups/\(PercentEncoding.encode(name))"
         do throws(AWSError) {
             return try await nodegroups.client.send("GET", path, nil)["nodegroup"] ?? [:]
         } catch { throw error.poolError }

@@ -1,4 +1,5 @@
 import HTTPTransport
+import KubernetesClient
 
 /// Reads the credentials and region of the EC2 instance that this process runs on. Uses IMDSv2, so each read requests a
 /// session token first.
@@ -28,7 +29,7 @@ struct InstanceMetadata: TemporaryCredentials {
         guard let role = roles.split(whereSeparator: \.isNewline).first else {
             throw .noCredentials("this EC2 instance has no role")
         }
-        let request = Self.request(Self.credentialsPath + AWSPercentEncoding.encode(String(role)), token: token)
+        let request = Self.request(Self.credentialsPath + PercentEncoding.encode(String(role)), token: token)
         return try await MetadataAnswer.credentials(request, from: self.server, environment: self.environment)
     }
 

@@ -1,5 +1,6 @@
 import Digests
 public import HTTPTransport
+import KubernetesClient
 
 /// AWS Signature Version 4, for requests without a query string.
 ///
@@ -31,7 +32,7 @@ public struct SignatureV4: Sendable {
             .sorted { $0.name < $1.name }
         let names = fields.map(\.name).joined(separator: ";")
         let segments = path.split(separator: "/", omittingEmptySubsequences: false)
-            .map { AWSPercentEncoding.encode(String($0)) }
+            .map { PercentEncoding.encode(String($0)) }
         let canonical =
             ([method, segments.joined(separator: "/"), ""] + fields.map { "\($0.name):\($0.value)" }
             + ["", names, SHA256Digest.hex(SHA256Digest.hash(body))]).joined(separator: "\n")
