@@ -45,8 +45,7 @@ let package = Package(
         .executable(name: "berth-loop", targets: ["LoopCommand"]),
     ],
     dependencies: [
-        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.0"),
-        .package(url: "https://github.com/jpsim/Yams", from: "6.2.0"),
+        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.0")
     ],
     targets: [
         .systemLibrary(name: "CCSV", path: "Sources/C/CCSV", providers: [.apt(["libcsv-dev"])]),
@@ -55,6 +54,7 @@ let package = Package(
         .systemLibrary(name: "CMalloc", path: "Sources/C/CMalloc"),
         .systemLibrary(name: "CMicroHTTPD", path: "Sources/C/CMicroHTTPD", providers: [.apt(["libmicrohttpd-dev"])]),
         .systemLibrary(name: "COpenSSL", path: "Sources/C/COpenSSL", providers: [.apt(["libssl-dev"])]),
+        .systemLibrary(name: "CYaml", path: "Sources/C/CYaml", providers: [.apt(["libyaml-dev"])]),
         .systemLibrary(name: "CZlib", path: "Sources/C/CZlib", providers: [.apt(["zlib1g-dev"])]),
         .target(
             name: "CBuildInfo", path: "Sources/C/CBuildInfo",
@@ -85,12 +85,7 @@ let package = Package(
             "ServingAdvisor", on: .core,
             imports: ["CapacityPlanner", "Primitives", "SchedulingCycle", "SchedulingModel"]),
 
-        module(
-            "KubernetesAPI", on: .kubernetes,
-            imports: [
-                "CJSONDocument", "Primitives",
-                .product(name: "Yams", package: "Yams"),
-            ]),
+        module("KubernetesAPI", on: .kubernetes, imports: ["CJSONDocument", "CYaml", "Primitives"]),
         module("CEL", on: .kubernetes, imports: ["CRegex", "KubernetesAPI"]),
         module("HTTPTransport", on: .kubernetes, imports: ["CCurl"]),
         module("KubernetesClient", on: .kubernetes, imports: ["HTTPTransport", "KubernetesAPI"]),

@@ -19,17 +19,7 @@ toolchain=$(dirname "$(readlink -f "$(command -v swiftc)")")
 clang=$toolchain/clang
 [ -x "$clang" ] || clang=clang
 
-yams=.build/checkouts/Yams
-if [ ! -d "$yams" ]; then
-    swift package --scratch-path "$scratch" resolve
-    yams=$scratch/checkouts/Yams
-fi
-
 sanitize=(-fsanitize=address,fuzzer-no-link -g -O1)
-for source in "$yams"/Sources/CYaml/src/*.c; do
-    "$clang" "${sanitize[@]}" -DYAML_DECLARE_STATIC -I"$yams/Sources/CYaml/include" \
-        -c "$source" -o "$scratch/objects/$(basename "$source").o"
-done
 "$clang" "${sanitize[@]}" -std=c++17 -ISources/C/CJSONDocument/include \
     -c Sources/C/CJSONDocument/CJSONDocument.cpp -o "$scratch/objects/CJSONDocument.o"
 "$clang" "${sanitize[@]}" -std=c++17 -ISources/C/CRegex/include -c Sources/C/CRegex/CRegex.cpp -o "$scratch/objects/CRegex.o"
@@ -38,9 +28,9 @@ done
 # instrumented; not optimised, which builds in a fraction of the time and traps on the same things.
 swift_flags=(-package-name berth -parse-as-library -swift-version 6 -wmo -Onone -g -enable-testing -sanitize=fuzzer,address -I "$scratch"
     -enable-upcoming-feature ExistentialAny -enable-upcoming-feature InternalImportsByDefault
-    -enable-upcoming-feature MemberImportVisibility -Xcc -DYAML_DECLARE_STATIC
+    -enable-upcoming-feature MemberImportVisibility
     -Xcc -fmodule-map-file=Fuzz/modules/module.modulemap -Xcc -fmodule-map-file=Sources/C/CCurl/module.modulemap
-    -Xcc -fmodule-map-file="$yams/Sources/CYaml/include/module.modulemap")
+    -Xcc -fmodule-map-file=Sources/C/CYaml/module.modulemap)
 for module in Primitives SchedulingModel \
     KueueAdmission KubernetesAPI CEL BerthSettings ClusterImport HTTPTransport KubernetesClient; do
     mapfile -t sources < <(find Sources/*/"$module" -name '*.swift' | sort)
@@ -56,7 +46,7 @@ export ASAN_OPTIONS=detect_leaks=0:malloc_context_size=0
 build() {
     local target=$1 source=${programs[$1]}
     swiftc "${swift_flags[@]}" -module-name "$source" -emit-object -o "$scratch/$source.o" "Fuzz/$source.swift"
-    swiftc -sanitize=fuzzer,address -use-ld=lld "$scratch/$source.o" "$scratch"/objects/*.o -lsimdjson -lre2 -lcurl -lstdc++ \
+    swiftc -sanitize=fuzzer,address -use-ld=lld "$scratch/$source.o" "$scratch"/objects/*.o -lsimdjson -lre2 -lyaml -lcurl -lstdc++ \
         -o "$scratch/$target-fuzz"
 }
 fuzz() {

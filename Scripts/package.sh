@@ -29,8 +29,7 @@ export SOURCE_DATE_EPOCH BERTH_COMMIT
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# libyaml for its licence.
-Scripts/setup.sh ca-certificates dpkg-dev libyaml-0-2
+Scripts/setup.sh ca-certificates dpkg-dev
 
 if [ -z "$executable" ]; then
     # The Swift runtime is linked in. What stays dynamic is Debian's: the package declares it, the archive and the image bring it.

@@ -112,7 +112,7 @@ def warn_of_changes(files: list[Path], packages: set[str]) -> None:
 
 
 def embedded_licence(pattern: str) -> Path:
-    """Swift's Foundation contains ICU, and Yams libyaml, without their notices. Debian's packages have them."""
+    """Swift's Foundation contains ICU without its notice. Debian's package has it."""
     return min(DOCS.glob(f"{pattern}/copyright"), default=None) or sys.exit(f"package: install {pattern}")
 
 
@@ -129,7 +129,6 @@ def swift_parts(build: Path) -> list[Part]:
         licences = sorted((build / "checkouts" / dependency["subpath"]).glob("LICENSE*"))
         if not licences:
             sys.exit(f"package: {build} has no licence of {name}")
-        licences += [embedded_licence("libyaml-0-2")] if name == "yams" else []
         # A copy behind a mirror has no address that anybody else knows.
         owner = re.fullmatch(r"https://(github\.com/[^/]+)/[^/]+", place)
         purl = f"pkg:swift/{owner[1]}/{name}@{version}" if owner else f"pkg:generic/{name}@{version}"

@@ -5,9 +5,9 @@
 set -euo pipefail
 
 # libsimdjson-dev: the JSON reader. zlib1g-dev: compressed traces. libcurl and OpenSSL: HTTP and signatures.
-# libmicrohttpd and GnuTLS: the HTTP server. libcsv: tables. RE2: regular expressions. expat: XML.
+# libmicrohttpd and GnuTLS: the HTTP server. libcsv: tables. RE2: regular expressions. expat: XML. libyaml: YAML.
 packages=(libsimdjson-dev zlib1g-dev libcurl4-openssl-dev libssl-dev libmicrohttpd-dev libgnutls28-dev)
-packages+=(libcsv-dev libre2-dev libexpat1-dev)
+packages+=(libcsv-dev libre2-dev libexpat1-dev libyaml-dev)
 packages+=("$@")
 
 if ! command -v swift >/dev/null; then

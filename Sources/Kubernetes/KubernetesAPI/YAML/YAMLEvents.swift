@@ -32,8 +32,7 @@ struct YAMLError: Error, Hashable {
         + "kubectl get -o yaml writes it"
 }
 
-/// A wrapper for libyaml's parser. Its state is on the heap, so deep nesting cannot overflow the call stack. A depth of
-/// more than 1,000 is an error.
+/// A wrapper for libyaml's parser. Its state is on the heap, so deep nesting cannot overflow the call stack.
 ///
 /// Create the parser with bytes that outlive it. Call `next` until `streamEnd` or an error, then discard the parser.
 struct YAMLEvents: ~Copyable {
@@ -102,9 +101,6 @@ struct YAMLEvents: ~Copyable {
         // libyaml notices that a key has no colon only on a later line.
         let mark: yaml_mark_t = problem == "could not find expected ':'" ? parser.context_mark : parser.problem_mark
         let line = Int(mark.line) + 1
-        if problem.hasPrefix("Maximum nesting level") {
-            return YAMLError(line: line, found: "deeper nesting", expected: "at most 1000 levels of nesting")
-        }
         let context = parser.context.map { "\(String(cString: $0)): " } ?? ""
         return YAMLError(line: line, found: context + problem, expected: YAMLError.hint)
     }

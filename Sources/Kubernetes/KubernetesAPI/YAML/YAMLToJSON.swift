@@ -125,6 +125,10 @@ struct YAMLToJSON {
         guard !self.expectsKey else {
             throw YAMLError(line: line, found: "a collection as key", expected: "a plain key")
         }
+        // libyaml has no limit, and its time per token grows with the depth.
+        guard self.frames.count < 1000 else {
+            throw YAMLError(line: line, found: "deeper nesting", expected: "at most 1000 levels of nesting")
+        }
         let start = self.startValue()
         self.writer.write(kind == .mapping ? UInt8(ascii: "{") : UInt8(ascii: "["))
         self.frames.append(YAMLFrame(kind: kind, start: start, anchor: anchor))
