@@ -50,9 +50,12 @@ struct SavedInputTests {
         #expect(try SavedPlan("unknown-controllers", "cluster.yaml", file).warnings["UnplannedWorkloads"] != nil)
     }
 
-    @Test("a tab on an empty line or after a dash is named", arguments: ["blank-line.yaml", "after-dash.yaml"])
-    func otherTabs(file: String) throws {
-        #expect(try SavedPlan("tab-in-manifest", "nodes.yaml", file).response.standardError.contains("found a tab"))
+    @Test(
+        "a tab on an empty line or after a dash is reported with its line",
+        arguments: [("blank-line.yaml", 7), ("after-dash.yaml", 8)])
+    func otherTabs(file: String, line: Int) throws {
+        let message: String = try SavedPlan("tab-in-manifest", "nodes.yaml", file).response.standardError
+        #expect(message.contains("at line \(line), expected") && message.contains("tabs"))
     }
 
     @Test("a kind in lower case is corrected")
@@ -81,7 +84,7 @@ struct SavedInputTests {
     func tab() throws {
         let answer = try SavedPlan("tab-in-manifest", "nodes.yaml", "pod.yaml")
         #expect(answer.response.status == .incompleteInput)
-        #expect(answer.response.standardError.contains(/tab.* at line 11, expected/))
+        #expect(answer.response.standardError.contains(/at line 11, expected .* tabs/))
     }
 
     @Test(

@@ -70,7 +70,7 @@ struct YAMLTests {
             ("x: .nan", ["A without a name", "f: found .nan at line 3, expected a finite number"]),
             ("x: [1, -.Inf]", ["A without a name", "f: found -.Inf at line 3, expected a finite number"]),
             ("x: {~: 1}", ["f: found null at line 3, expected a key"]),
-            ("x: {[a]: 1}", ["f: found a collection as key at line 3, expected a plain key"]),
+            ("x: {[a]: 1}", ["f: found a collection as key at line 3, expected a plain key, and no template code"]),
             ("a: &a [1]\nx: {*a : 1}", ["f: found a collection as key at line 4, expected a plain key"]),
             (
                 "x: {<<: 5}",

@@ -123,7 +123,8 @@ struct YAMLToJSON {
 
     private mutating func open(_ kind: YAMLFrame.Kind, anchor: String?, line: Int) throws(YAMLError) {
         guard !self.expectsKey else {
-            throw YAMLError(line: line, found: "a collection as key", expected: "a plain key")
+            // This is how YAML reads `{{ .Values.name }}`.
+            throw YAMLError(line: line, found: "a collection as key", expected: "a plain key, and no template code")
         }
         // libyaml has no limit, and its time per token grows with the depth.
         guard self.frames.count < 1000 else {
