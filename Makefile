@@ -116,14 +116,13 @@ demo: setup ## watch Berth pack pods, buy spot nodes and replace one, on a simul
 docs/page.png: debug ## take the README's picture of the page
 	@Scripts/page_picture.py .build/debug/berth $@
 
-e2e: debug ## manifests against schemas; alert rules; the controller under their account; its page in a browser; the documented examples and the chart; a real control plane if there is one; the fake server with clients; Cluster API on it; AWS against moto; the packages, installed in a bare root
+e2e: debug ## manifests against schemas; alert rules; the controller under their account; its page in a browser; the documented examples and the chart; a real control plane if there is one; Cluster API on the fake server; AWS against moto; the packages, installed in a bare root
 	@e2e/manifests.sh
 	@e2e/alerts.sh
 	@e2e/controller.sh .build/debug
 	@e2e/examples.sh .build/debug
 	@e2e/control-plane.sh .build/debug
 	@timeout 900 e2e/chart.py .build/debug
-	@e2e/clients.sh .build/debug/fake-apiserver
 	@e2e/page.sh .build/debug
 	@e2e/train-on-spot.sh
 	SWIFT=$(SWIFT) e2e/cluster-api.sh .build/debug/fake-apiserver

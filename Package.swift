@@ -251,7 +251,7 @@ let package = Package(
             ]),
         executable("DecodingBenchmarks", on: .testing, imports: ["BenchmarkSupport", "KubernetesAPI"]),
         module("TestSupport", on: .testing, imports: ["PlacementVerifier", "ScenarioSupport", "SchedulingModel"]),
-        module("FakeKubernetesAPI", on: .testing, imports: ["CEL", "HTTPTransport", "KubernetesAPI", "Primitives"]),
+        module("FakeKubernetesAPI", on: .testing, imports: ["HTTPTransport", "KubernetesAPI", "Primitives"]),
         executable(
             "FakeAPIServerCommand", on: .testing,
             imports: [

@@ -172,7 +172,8 @@ def main() -> None:
         try:
             play(stage, arguments.binaries / "berth", arguments.page)
             if arguments.keep:
-                say("", f"Running until Ctrl-C: {stage.pages}, kubectl --kubeconfig {stage.kubeconfig} get pods -A")
+                pods = "get pods -A -o custom-columns=POD:.metadata.name,NODE:.spec.nodeName"
+                say("", f"Running until Ctrl-C: {stage.pages}, kubectl --kubeconfig {stage.kubeconfig} {pods}")
                 signal.pause()
         finally:
             stage.stop()

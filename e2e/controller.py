@@ -1,4 +1,4 @@
-"""Runs `berth controller` as manifests/ deploys it: applied with kubectl, under its service account's token, with its arguments and its
+"""Runs `berth controller` as manifests/ deploys it: under its service account's token, with its arguments and its
 configuration. A permission that is missing fails it, and so does one that nothing needed.
 
 usage: controller.py BIN KUBECTL
@@ -49,14 +49,6 @@ class Server:
         with urllib.request.urlopen(request, timeout=10, context=self.trust) as answer:
             return json.load(answer)
 
-    def kubectl(self, *arguments, text=None):
-        done = subprocess.run(
-            [KUBECTL, "--kubeconfig", self.kubeconfig, *arguments], input=text, text=True, capture_output=True,
-            timeout=60)
-        if done.returncode:
-            sys.exit(f"e2e: kubectl {' '.join(arguments)}: {done.stderr}")
-        return done.stdout
-
     def served(self):
         """(group, plural) of what there is."""
         found = {("", resource["name"]) for resource in self.call("GET", "/api/v1")["resources"]}
@@ -67,12 +59,13 @@ class Server:
         return found
 
     def kinds(self):
-        kinds = {("v1", resource["kind"]) for resource in self.call("GET", "/api/v1")["resources"]}
-        for group in self.call("GET", "/apis")["groups"]:
-            for version in group["versions"]:
-                name = version["groupVersion"]
-                kinds |= {(name, resource["kind"]) for resource in self.call("GET", "/apis/" + name)["resources"]}
-        return kinds
+        """The path of each (apiVersion, kind), with a place for the namespace if it has one."""
+        versions = [version["groupVersion"] for group in self.call("GET", "/apis")["groups"] for version in group["versions"]]
+        roots = {"v1": "/api/v1"} | {version: f"/apis/{version}" for version in versions}
+        return {
+            (version, resource["kind"]): root + ("/namespaces/{}/" if resource["namespaced"] else "/") + resource["name"]
+            for version, root in roots.items() for resource in self.call("GET", root)["resources"] if "/" not in resource["name"]
+        }
 
 
 def wait_for(what, is_so):
@@ -91,9 +84,10 @@ def deploy(server, folder):
     text = subprocess.run([KUBECTL, "kustomize", "manifests/base"], check=True, text=True, capture_output=True).stdout
     objects, kinds = list(yaml.safe_load_all(text)), server.kinds()
     known = [o for o in objects if (o["apiVersion"], o["kind"]) in kinds]
-    # The namespace first, by itself: what is in it comes after.
-    for part in (known[:1], known[1:]):
-        server.kubectl("apply", "-f", "-", text=yaml.safe_dump_all(part))
+    # kustomize puts the namespace first.
+    for one in known:
+        # It also gives a namespace to kinds that have none, so only the path names it.
+        server.call("POST", kinds[one["apiVersion"], one["kind"]].format(one["metadata"].pop("namespace", None)), one)
     passed_over = sorted(o["kind"] for o in objects if o not in known)
     print(f"e2e: {len(known)} objects applied; not served here: {', '.join(passed_over)}", flush=True)
     deployment = next(o for o in objects if o["kind"] == "Deployment")["spec"]["template"]["spec"]

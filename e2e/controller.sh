@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The controller under exactly the service account that manifests/ gives it, against fake-apiserver over a socket.
-# Takes kubectl from PATH, or else from the Debian package kubernetes-client; PyYAML comes from PyPI.
+# kubectl only renders the manifests. Takes it from PATH, or else from the Debian package kubernetes-client; PyYAML comes from PyPI.
 # Usage: controller.sh BIN, the folder with the built `berth` and `fake-apiserver`
 set -euo pipefail
 cd "$(dirname "$0")/.."

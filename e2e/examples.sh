@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Does what docs/guides/other-setups.md and first-gang.md say, as a new user would, against fake-apiserver: the chart is installed, the examples are applied, the certificates
+# Does what docs/guides/other-setups.md and first-gang.md say, as a new user would, on a real control plane: the chart is installed, the examples are applied, the certificates
 # are made, and the pods get their nodes. The helm of this script is the SDK from PyPI, which is the same code as the command.
-# Takes kubectl from PATH, or else from the Debian package kubernetes-client.
-# Usage: examples.sh BIN, the folder with the built `berth` and `fake-apiserver`
+# Takes Kubernetes' programs from the folder in KUBERNETES_BIN, or else from PATH. If one is missing, only the manual's outputs are checked.
+# Usage: examples.sh BIN, the folder with the built `berth`
 set -euo pipefail
 cd "$(dirname "$0")/.."
 bin=$(realpath "$1")
@@ -13,12 +13,18 @@ finish() {
     rm -rf "$work"
 }
 trap finish EXIT
-. e2e/kubectl.sh
+e2e/documented_outputs.py "$bin/berth"
+echo "e2e: the commands of the manual print what it shows"
+PATH=${KUBERNETES_BIN:+$KUBERNETES_BIN:}$PATH
+for program in etcd kube-apiserver kube-controller-manager kube-scheduler kubectl; do
+    command -v "$program" >/dev/null && continue
+    echo "e2e: the chart's values and the examples are skipped: $program is neither on PATH nor in KUBERNETES_BIN"
+    exit 0
+done
 venv=${TMPDIR:-/tmp}/berth-e2e-helm-venv
 [ -x "$venv/bin/python" ] && "$venv/bin/python" -c 'import helm_python, yaml' 2>/dev/null \
     || { python3 -m venv "$venv" && "$venv/bin/pip" -q install helm-python-sdk pyyaml; }
-mkdir "$work/bin" && ln -s "$kubectl" "$work/bin/kubectl"
-export PATH=$work/bin:$PATH KUBECONFIG=$work/config HOME=$work
+export KUBECONFIG=$work/kubeconfig HOME=$work
 
 step() { echo "e2e: $*"; }
 fail() { echo "e2e: $*" >&2; tail -n 40 "$work"/*.log >&2; exit 1; }
@@ -31,13 +37,11 @@ until_true() {
 }
 has_node() { [ -n "$(kubectl get pod "$1" -o 'jsonpath={.spec.nodeName}')" ]; }
 
-"$bin/fake-apiserver" --kubeconfig "$KUBECONFIG" --nodes 3xgpu:8 --kubelets --scheduler >"$work/server.log" 2>&1 &
+python3 e2e/examples_cluster.py "$work" >"$work/server.log" 2>&1 &
 processes+=($!)
-until_true "the API server is up" test -s "$KUBECONFIG"
+until_true "the cluster is up" test -e "$work/ready"
 
 "$venv/bin/python" e2e/chart_values.py "$bin/berth"
-e2e/documented_outputs.py "$bin/berth"
-step "the commands of the manual print what it shows"
 
 # helm install berth charts/berth -n berth-system --create-namespace --set …
 "$venv/bin/python" - <<'PYTHON'
@@ -51,7 +55,7 @@ with helm.Config(namespace="berth-system", kubeconfig_path=os.environ["KUBECONFI
     values = {"image": {"repository": "registry.invalid/berth", "tag": "1"}, "extender": {"enabled": True, "tlsSecret": "berth-extender-tls"}}
     release = helm_config.install("charts/berth", "berth", values, create_namespace=True)
     print("e2e: helm install:", release["status"])
-# This API server calls no webhook, so that of holdGangs is only rendered and read.
+# The webhook of holdGangs is only rendered and read here; chart.py runs it.
 import yaml
 
 with helm.Chart.load("charts/berth") as chart, helm.Config(kubeconfig_path=os.environ["KUBECONFIG"]) as helm_config:
@@ -88,18 +92,8 @@ kubectl apply -f examples/pod.yaml >/dev/null
 until_true "the pod of schedulerName berth has a node" has_node notebook
 
 kubectl apply -f examples/gang-job.yaml >/dev/null
-# As the Job controller makes them; this API server has none.
-kubectl get job train -o json | "$venv/bin/python" -c '
-import json, sys
-job = json.load(sys.stdin)
-owner = {"apiVersion": "batch/v1", "kind": "Job", "name": "train", "uid": job["metadata"]["uid"], "controller": True}
-for index in range(job["spec"]["completions"]):
-    mark = {"batch.kubernetes.io/job-completion-index": str(index)}
-    metadata = {"name": f"train-{index}", "labels": {"batch.kubernetes.io/job-name": "train", **mark}, "annotations": mark, "ownerReferences": [owner]}
-    print(json.dumps({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": job["spec"]["template"]["spec"]}))
-' | kubectl apply -f - >/dev/null
-until_true "the gated Job has a node for its first pod" has_node train-0
-until_true "and for its second" has_node train-1
+job_has_nodes() { [ "$(kubectl get pods -l batch.kubernetes.io/job-name=train -o 'jsonpath={.items[*].spec.nodeName}' | wc -w)" = 2 ]; }
+until_true "both pods of the gated Job have a node" job_has_nodes
 
 kubectl apply -f examples/extended-pod.yaml >/dev/null
 port=$(sed 's/.*"extender":\([0-9]*\).*/\1/' "$work/ports")

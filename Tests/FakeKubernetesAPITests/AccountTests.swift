@@ -3,7 +3,7 @@ import HTTPTransport
 import KubernetesAPI
 import Testing
 
-@Suite("The fake API server: service accounts and their tokens")
+@Suite("The fake API server: impersonation")
 struct AccountTests {
     var server = FakeAPIServer(now: { 1_764_000_000 })
 
@@ -27,22 +27,17 @@ struct AccountTests {
     mutating func impersonation(user: String, group: String?, groups: [JSONTree]) {
         var headers: HTTPHeaders = ["Impersonate-User": user]
         if let group { headers.add("Impersonate-Group", group) }
-        let review = self.post("/apis/authentication.k8s.io/v1/selfsubjectreviews", [:], headers)
-        #expect(review.body[path: ["status", "userInfo", "groups"]]?.elements == groups)
-    }
-
-    @Test(
-        "a token is bound to existing objects, and can expire",
-        arguments: [
-            (["kind": "Secret", "apiVersion": "v1", "name": "none"], 404),
-            (["kind": "Node", "apiVersion": "v1", "name": "none"], 404),
-            (["kind": "ConfigMap", "apiVersion": "v1", "name": "kube-root-ca.crt"], 400),
-            (["kind": "Secret", "apiVersion": "v1", "name": "s"], 201),
-            (["kind": "Secret", "apiVersion": "v1", "name": "s", "uid": "other"], 409),
-        ] as [(JSONTree, Int)])
-    mutating func boundToken(reference: JSONTree, status: Int) {
-        #expect(self.post("/api/v1/namespaces/default/secrets", ["metadata": ["name": "s"]]).status == 201)
-        let target = "/api/v1/namespaces/default/serviceaccounts/default/token"
-        #expect(self.post(target, ["spec": ["audiences": [], "boundObjectRef": reference]]).status == status)
+        let account: JSONTree = ["kind": "Group", "name": "system:serviceaccounts:a"]
+        for (name, subject) in [("account", account), ("g", ["kind": "Group", "name": "g"])] {
+            let rule: JSONTree = ["verbs": ["create"], "apiGroups": [""], "resources": ["configmaps"]]
+            let roles: String = "/apis/rbac.authorization.k8s.io/v1/namespaces/\(name)"
+            _ = self.post("/api/v1/namespaces", ["metadata": ["name": .string(name)]])
+            _ = self.post("\(roles)/roles", ["metadata": ["name": "r"], "rules": [rule]])
+            _ = self.post(
+                "\(roles)/rolebindings",
+                ["metadata": ["name": "b"], "roleRef": ["kind": "Role", "name": "r"], "subjects": [subject]])
+            let answer = self.post("/api/v1/namespaces/\(name)/configmaps", ["metadata": ["name": "c"]], headers)
+            #expect(answer.status == (groups.contains(subject["name"] ?? "") ? 201 : 403))
+        }
     }
 }

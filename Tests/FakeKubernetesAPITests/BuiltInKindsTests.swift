@@ -20,51 +20,10 @@ struct BuiltInKindsTests {
         "metadata": ["labels": ["app": "web"]], "spec": ["containers": [["name": "main", "image": "i:1"]]],
     ]
 
-    @Test("a service gets an address, and a node port if it needs one, and keeps both over an update")
-    mutating func services() {
-        let services = "/api/v1/namespaces/default/services"
-        let spec: JSONTree = ["type": "NodePort", "selector": ["app": "web"], "ports": [["port": 80]]]
-        let created = self.ask("POST", services, ["metadata": ["name": "web"], "spec": spec])
-        #expect(created.status == 201)
-        let address = created.body[path: ["spec", "clusterIP"]]?.string ?? ""
-        #expect(address.hasPrefix("10."))
-        #expect(created.body[path: ["spec", "clusterIPs"]] == [.string(address)])
-        let port = created.body[path: ["spec", "ports"]]?.elements.first
-        #expect(port?["protocol"] == "TCP")
-        #expect(port?["targetPort"] == 80)
-        #expect((30_000...32_767).contains(port?["nodePort"]?.integer ?? 0))
-        #expect(created.body["status"] == ["loadBalancer": [:]])
-        let replaced = self.ask(
-            "PUT", "\(services)/web", ["metadata": ["name": "web", "labels": ["a": "b"]], "spec": spec])
-        #expect(replaced.status == 200)
-        #expect(replaced.body[path: ["spec", "clusterIP"]]?.string == address)
-        #expect(replaced.body[path: ["spec", "ports"]] == created.body[path: ["spec", "ports"]])
-        let moved: JSONTree = ["spec": ["clusterIP": "10.96.0.77"]]
-        #expect(self.ask("PATCH", "\(services)/web", moved, type: "application/merge-patch+json").status == 422)
-    }
-
-    @Test("a secret's strings become data; an immutable one cannot be changed")
-    mutating func secrets() {
-        let secrets = "/api/v1/namespaces/default/secrets"
-        let sent: JSONTree = [
-            "metadata": ["name": "s"], "stringData": ["a": "hi", "b": "you!", "c": ""], "immutable": .boolean(true),
-        ]
-        let created = self.ask("POST", secrets, sent)
-        #expect(created.body["data"] == ["a": "aGk=", "b": "eW91IQ==", "c": ""])
-        #expect(created.body["stringData"] == nil)
-        #expect(created.body["type"] == "Opaque")
-        let patch: JSONTree = ["data": ["a": "eA=="]]
-        let refused = self.ask("PATCH", "\(secrets)/s", patch, type: "application/merge-patch+json")
-        #expect(refused.status == 422)
-        #expect(refused.body[path: ["details", "causes"]]?.elements.first?["field"] == "data")
-    }
-
-    @Test("a job finds its pods by its uid; a job's pods must not always restart")
+    @Test("a job finds its pods by its uid, and keeps its template unless it is suspended")
     mutating func jobs() {
         let jobs = "/apis/batch/v1/namespaces/default/jobs"
         var template = Self.template
-        let always = self.ask("POST", jobs, ["metadata": ["name": "j"], "spec": ["template": template]])
-        #expect(always.status == 422)
         template[path: ["spec", "restartPolicy"]] = "Never"
         let created = self.ask("POST", jobs, ["metadata": ["name": "j"], "spec": ["template": template]])
         #expect(created.status == 201)
@@ -74,29 +33,51 @@ struct BuiltInKindsTests {
         #expect(created.body[path: ["spec", "template", "metadata", "labels", label]] == uid)
         #expect(created.body[path: ["spec", "completions"]] == 1)
         #expect(created.body[path: ["spec", "backoffLimit"]] == 6)
+        let merge: String = "application/merge-patch+json"
+        let pin: JSONTree = ["spec": ["template": ["spec": ["nodeSelector": ["rack": "r1"]]]]]
+        #expect(self.ask("PATCH", "\(jobs)/j", pin, type: merge).status == 422)
+        #expect(self.ask("PATCH", "\(jobs)/j", ["spec": ["suspend": .boolean(true)]], type: merge).status == 200)
+        #expect(self.ask("PATCH", "\(jobs)/j", pin, type: merge).status == 200)
+        #expect(self.ask("DELETE", "\(jobs)/j").body["metadata"]?["finalizers"] == ["orphan"])
+    }
+
+    @Test("a job of another API group is not treated as a Job")
+    mutating func foreignJobs() {
+        self.server.define(group: "batch.volcano.sh", version: "v1alpha1", plural: "jobs", kind: "Job")
+        let jobs = "/apis/batch.volcano.sh/v1alpha1/namespaces/default/jobs"
+        let sent: JSONTree = [
+            "apiVersion": "batch.volcano.sh/v1alpha1", "kind": "Job", "metadata": ["name": "j"],
+            "spec": ["minAvailable": 2, "tasks": [["name": "worker"]]],
+        ]
+        let created = self.ask("POST", jobs, sent)
+        #expect(created.status == 201)
+        #expect(created.body["spec"] == sent["spec"])
+        #expect(self.ask("DELETE", "\(jobs)/j").body["status"] == "Success")
+    }
+
+    @Test("a kind without a type is stored as it is sent, but its metadata is validated")
+    mutating func untyped() {
+        let services: String = "/api/v1/namespaces/default/services"
+        let spec: JSONTree = ["ports": [["port": 80]], "unknown": "kept"]
+        #expect(self.ask("POST", services, ["metadata": ["name": "Web"], "spec": spec]).status == 422)
+        #expect(self.ask("POST", services, ["metadata": ["name": "web"], "spec": spec]).body["spec"] == spec)
+        #expect(self.ask("PATCH", "\(services)/web", [:], type: "application/strategic-merge-patch+json").status == 501)
+    }
+
+    @Test("a key is in data or binaryData")
+    mutating func dataKeys() {
+        let both: JSONTree = ["metadata": ["name": "c"], "data": ["k": "x"], "binaryData": ["k": "eA=="]]
+        let map = self.ask("POST", "/api/v1/namespaces/default/configmaps", both)
+        #expect(map.body[path: ["details", "causes"]]?.elements.map { $0["field"] } == ["data[k]"])
     }
 
     @Test(
         "new objects get the defaults of their kind",
         arguments: [
             (
-                "/apis/apps/v1/namespaces/default/statefulsets",
+                "/apis/apps/v1/namespaces/default/deployments",
                 ["selector": ["matchLabels": ["app": "web"]], "template": Self.template],
-                ["spec", "podManagementPolicy"], "OrderedReady"
-            ),
-            (
-                "/apis/apps/v1/namespaces/default/daemonsets",
-                ["selector": ["matchLabels": ["app": "web"]], "template": Self.template],
-                ["spec", "updateStrategy", "rollingUpdate", "maxUnavailable"], 1
-            ),
-            (
-                "/apis/batch/v1/namespaces/default/cronjobs",
-                ["schedule": "@hourly", "jobTemplate": ["spec": ["template": Self.template]]],
-                ["spec", "concurrencyPolicy"], "Allow"
-            ),
-            (
-                "/apis/networking.k8s.io/v1/namespaces/default/networkpolicies", ["podSelector": [:]],
-                ["spec", "policyTypes"], ["Ingress"]
+                ["spec", "replicas"], 1
             ),
             (
                 "/apis/resource.k8s.io/v1/namespaces/default/resourceclaims",
@@ -110,10 +91,6 @@ struct BuiltInKindsTests {
                         ],
                     ]
                 ]
-            ),
-            (
-                "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers",
-                ["maxReplicas": 3, "scaleTargetRef": ["kind": "Deployment", "name": "web"]], ["spec", "minReplicas"], 1
             ),
         ] as [(String, JSONTree, [String], JSONTree)])
     mutating func defaults(target: String, spec: JSONTree, path: [String], value: JSONTree) {

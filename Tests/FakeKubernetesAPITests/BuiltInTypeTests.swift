@@ -29,50 +29,12 @@ struct BuiltInTypeTests {
     ]
     private static let namespace = "/api/v1/namespaces/default"
 
-    @Test("every built-in kind has its type, and every type writes zero values like Go")
+    @Test("a type writes zero values like Go")
     func table() {
-        for kind in ResourceKind.all + ResourceKind.alwaysEmpty + ResourceKind.uncopied {
-            #expect(BuiltInType.of(kind) != nil, "\(kind.apiVersion) \(kind.kind)")
-        }
         let node = BuiltInType.of(.nodes)?.empty["status"]
         #expect(node?[path: ["daemonEndpoints", "kubeletEndpoint", "Port"]] == 0)
         #expect(node?["nodeInfo"]?["bootID"] == "")
         #expect(BuiltInType.of(.pods)?.empty["spec"] == ["containers": .null])
-    }
-
-    @Test("objects of every built-in type are read from protobuf as they were written", arguments: ResourceKind.all)
-    func protobuf(kind: ResourceKind) throws {
-        let type = try #require(BuiltInType.of(kind))
-        var object = type.written([
-            "kind": .string(kind.kind), "apiVersion": .string(kind.apiVersion),
-            "metadata": [
-                "name": "x", "generation": 3, "labels": ["a": "b", "c": ""],
-                "creationTimestamp": "2026-01-02T03:04:05Z",
-                "ownerReferences": [
-                    ["kind": "Node", "name": "n", "uid": "1", "apiVersion": "v1", "controller": .boolean(false)]
-                ],
-            ],
-            "data": ["k": "AAE="], "spec": ["replicas": 0, "taints": [["key": "a", "effect": "NoSchedule"]]],
-        ])
-        if kind == .definitions { return }
-        let bytes = try #require(KubernetesProtobuf.encoded(object))
-        let read = type.written(try #require(KubernetesProtobuf.decoded(bytes)))
-        object = type.written(object)
-        #expect(read == object)
-    }
-
-    @Test("a map of lists is a map of messages in protobuf")
-    func mapsOfLists() throws {
-        let review: JSONTree = [
-            "kind": "SelfSubjectReview", "apiVersion": "authentication.k8s.io/v1",
-            "status": ["userInfo": ["username": "u", "extra": ["scopes": ["a", "b"]]]],
-        ]
-        let bytes = try #require(KubernetesProtobuf.encoded(review))
-        // The map entry in protobuf: its key, then its value, a message whose field 1 is the list.
-        let entry = [10, 6] + Array("scopes".utf8) + [18, 6, 10, 1, 97, 10, 1, 98]
-        #expect(bytes.indices.contains { bytes[$0...].starts(with: entry) })
-        let read = try #require(KubernetesProtobuf.decoded(bytes))
-        #expect(read[path: ["status", "userInfo", "extra", "scopes"]] == ["a", "b"])
     }
 
     @Test(
@@ -81,11 +43,7 @@ struct BuiltInTypeTests {
             ("/api/v1/namespaces/default/configmaps", ["dat": [:]], "dat"),
             ("/api/v1/nodes", ["spec": ["unsched": .boolean(true)]], "spec.unsched"),
             (
-                "/api/v1/namespaces/default/services", ["spec": ["ports": [["port": 80, "protcol": "UDP"]]]],
-                "spec.ports[0].protcol"
-            ),
-            (
-                "/apis/apps/v1/namespaces/default/replicasets",
+                "/apis/apps/v1/namespaces/default/deployments",
                 ["spec": ["selector": ["matchLabels": ["a": "b"]], "template": Self.template]],
                 "spec.template.spec.containers[0].gpus"
             ),
@@ -110,12 +68,11 @@ struct BuiltInTypeTests {
         "a value of the wrong type is a 400",
         arguments: [
             ("/api/v1/namespaces/default/configmaps", ["data": ["a": 1]]),
-            ("/api/v1/namespaces/default/services", ["spec": ["ports": [["port": "80"]]]]),
             ("/api/v1/nodes", ["spec": ["taints": [["key": "a", "effect": 1]]]]),
             ("/apis/batch/v1/namespaces/default/jobs", ["spec": ["parallelism": .number(1.5)]]),
             ("/apis/batch/v1/namespaces/default/jobs", ["spec": ["parallelism": 3_000_000_000]]),
             ("/apis/scheduling.k8s.io/v1/priorityclasses", ["value": "ten"]),
-            ("/api/v1/namespaces/default/secrets", ["data": ["a": "***"]]),
+            ("/api/v1/namespaces/default/configmaps", ["binaryData": ["a": "***"]]),
         ] as [(String, JSONTree)])
     mutating func wrongTypes(path: String, sent: JSONTree) {
         var object = sent
@@ -159,8 +116,6 @@ struct BuiltInTypeTests {
         let spec = self.body("POST", "\(Self.namespace)/pods", pod)["spec"]
         #expect(spec?["priority"] == 20)
         #expect(spec?["priorityClassName"] == "usual")
-        #expect(self.ask("GET", "\(Self.namespace)/pods/p/log?container=other", .null).status == 400)
-        #expect(self.ask("GET", "\(Self.namespace)/pods/p/log?container=c", .null).status == 204)
     }
 
     @Test("deletion options have types, and two contradictory rules for dependents are refused")

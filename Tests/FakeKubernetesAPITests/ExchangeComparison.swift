@@ -7,7 +7,6 @@ enum ExchangeComparison {
         "uid", "resourceVersion", "creationTimestamp", "deletionTimestamp", "lastTransitionTime",
         "lastPhaseTransitionTime", "message",
         "authentication.kubernetes.io/credential-id", "token", "expirationTimestamp", "continue", "disruptedPods",
-        "storageVersionHash", "serverAddressByClientCIDRs",
     ]
 
     /// A description of the differences, or nil if there are none.
@@ -49,30 +48,18 @@ enum ExchangeComparison {
         }
     }
 
-    /// The text without ages, which tables contain, and without UIDs, which some labels contain.
+    /// The text without generated volume names, and without UIDs, which some labels contain.
     private static func normalised(_ text: String) -> String {
         if text.hasPrefix("kube-api-access-") { return "kube-api-access" }
-        if text.first?.isNumber ?? false, text.utf8.count < 24, text.wholeMatch(of: Self.age) != nil { return "AGE" }
         return text.utf8.count >= 36 && text.contains("-") ? text.replacing(Self.uid, with: "UID") : text
     }
 
-    nonisolated(unsafe) private static let age = /(\d+ \()?\d+[smhdy](\d+[smhd])?( ago\))?/
     nonisolated(unsafe) private static let uid = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/
-    nonisolated(unsafe) private static let time = /\d{4}-\d\d-\d\dT.*Z/
 
     private static func normalised(_ value: JSONTree, under key: String) -> JSONTree {
         switch key {
         case "managedFields": Self.owners(value)
-        case "columnDefinitions":
-            .array(value.elements.map { Self.normalised(.object($0.members.filter { $0.key != "description" })) })
-        // Table cells may contain creation times.
-        case "cells":
-            .array(
-                value.elements.map { cell in
-                    cell.string.flatMap { $0.wholeMatch(of: Self.time) } == nil
-                        ? Self.normalised(cell) : "TIME"
-                })
-        case "causes", "resourceRules", "nonResourceRules":
+        case "causes":
             .array(Self.normalised(value).elements.sorted { $0.text < $1.text })
         default: Self.normalised(value)
         }

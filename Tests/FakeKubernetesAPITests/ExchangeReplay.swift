@@ -1,9 +1,8 @@
+import FakeKubernetesAPI
 import Foundation
 import HTTPTransport
 import KubernetesAPI
 import Synchronization
-
-@testable import FakeKubernetesAPI
 
 /// Sends recorded requests to a new fake server, and compares its answers with the recorded ones.
 ///
@@ -17,8 +16,6 @@ struct ExchangeReplay {
     private var variables: [String: String] = [:]
     /// Whether the recording includes `managedFields`.
     private let hasOwnership: Bool
-
-    var alikeCount: Int { self.count - self.differences.count }
 
     private final class Clock: Sendable {
         private let time = Mutex<Int64>(1_764_000_000)
@@ -50,6 +47,7 @@ struct ExchangeReplay {
         switch answer.body {
         case .bytes(let bytes):
             body = Self.tree(bytes)
+            if Self.asksForMetadata(request["headers"]?["accept"]) { body = Self.metadataOnly(body) }
             if !self.hasOwnership { body = Self.withoutOwnership(body) }
             why = Self.difference(answer, body, response)
         case .watch(var watch): why = self.stream(&watch, entry)
@@ -60,7 +58,6 @@ struct ExchangeReplay {
             let path = variable.value.string?.split(separator: "/").map(String.init) ?? []
             self.variables[variable.key] = body[pointer: path]?.string ?? ""
         }
-        if let tag = answer.headers["ETag"] { self.variables["etag"] = tag.replacing("\"", with: "\\\"") }
     }
 
     // MARK: Requests
@@ -77,23 +74,37 @@ struct ExchangeReplay {
 
     private static func call(_ request: JSONTree) -> HTTPRequest {
         var headers = HTTPHeaders()
-        for header in request["headers"]?.members ?? [] { headers.add(header.key, header.value.string ?? "") }
+        for header in request["headers"]?.members ?? [] where !Self.asksForMetadata(header.value) {
+            headers.add(header.key, header.value.string ?? "")
+        }
         let text = request["body"]?["text"]?.string.map { Array($0.utf8) }
-        let body = Self.binary(request["body"]) ?? text ?? request["body"]?.bytes ?? []
+        let body = text ?? request["body"]?.bytes ?? []
         return HTTPRequest(
             method: request["method"]?.string ?? "", target: request["path"]?.string ?? "", headers: headers, body: body
         )
     }
 
-    private static func binary(_ body: JSONTree?) -> [UInt8]? {
-        body?["base64"]?.string.flatMap { Data(base64Encoded: $0) }.map { Array($0) }
+    // MARK: Answers
+
+    /// Many lists and watches were recorded as metadata only. The fake server is asked for whole objects instead, and
+    /// their metadata is compared.
+    private static func asksForMetadata(_ accept: JSONTree?) -> Bool {
+        accept?.string?.hasPrefix("application/json;as=PartialObjectMetadata") ?? false
     }
 
-    // MARK: Answers
+    private static func metadataOnly(_ whole: JSONTree) -> JSONTree {
+        if whole["kind"] == "Status" { return whole }
+        var part: JSONTree = ["kind": "PartialObjectMetadata", "apiVersion": "meta.k8s.io/v1"]
+        part["metadata"] = whole["metadata"]
+        guard case .array(let items)? = whole["items"] else { return part }
+        part["kind"] = "PartialObjectMetadataList"
+        part["items"] = items.isEmpty ? .null : .array(items.map(Self.metadataOnly))
+        return part
+    }
 
     private static func tree(_ bytes: [UInt8]) -> JSONTree {
         let text = String(decoding: bytes, as: UTF8.self)
-        return KubernetesProtobuf.decoded(bytes) ?? JSONTree(parsing: text) ?? .string(text)
+        return JSONTree(parsing: text) ?? .string(text)
     }
 
     private static func difference(
@@ -104,7 +115,7 @@ struct ExchangeReplay {
         // A GET of a single object is never a watch, even with `watch=true`: the one recorded line is the object.
         let lines = response["stream"]?.elements ?? []
         guard lines.count <= 1 else { return "one answer, no stream" }
-        let expected = Self.binary(response["body"]).map(Self.tree) ?? lines.first ?? response["body"] ?? .null
+        let expected = lines.first ?? response["body"] ?? .null
         if case .object = expected, let why = ExchangeComparison.difference(body, expected) { return why }
         return Self.difference(of: answer.headers, response["headers"] ?? ["content-type": "application/json"])
     }
@@ -123,8 +134,7 @@ struct ExchangeReplay {
         for name in ["content-type", "retry-after"] where ours[name] != theirs[name]?.string {
             return "header \(name): ours \(ours[name] ?? "none"), theirs \(theirs[name]?.text ?? "none")"
         }
-        // Warnings in which the fake server describes its own limits are not compared.
-        let warnings = ours.fields.filter { $0.name.lowercased() == "warning" && !$0.value.contains("this fake") }
+        let warnings = ours.fields.filter { $0.name.lowercased() == "warning" }
             .map(\.value)
         let expected = theirs["warning"].map { $0.string.map { [$0] } ?? $0.elements.compactMap(\.string) } ?? []
         return warnings.sorted() == expected.sorted() ? nil : "warnings: ours \(warnings), theirs \(expected)"
@@ -134,8 +144,7 @@ struct ExchangeReplay {
     private mutating func stream(_ watch: inout WatchSubscription, _ entry: JSONTree) -> String? {
         // A stream with only one line may be recorded as a body.
         let line = entry["response"]?["body"].map { [$0] }
-        let binary = Self.binary(entry["response"]?["stream"]).map(Self.frames)
-        guard let expected = binary ?? entry["response"]?["stream"]?.elements ?? line else { return "a stream" }
+        guard let expected = entry["response"]?["stream"]?.elements ?? line else { return "a stream" }
         let target = entry["request"]?["path"]?.string ?? ""
         let timeout = Int64(target.split(separator: "timeoutSeconds=").last?.prefix { $0.isNumber } ?? "") ?? 1
         var events = self.server.events(for: &watch)
@@ -149,26 +158,11 @@ struct ExchangeReplay {
         if entry["bookmark"] == "required", !events.contains(where: ExchangeComparison.isProgress) {
             return "no bookmark"
         }
+        if Self.asksForMetadata(entry[path: ["request", "headers", "accept"]]) {
+            events = events.map { ["type": $0["type"] ?? .null, "object": Self.metadataOnly($0["object"] ?? .null)] }
+        }
         if !self.hasOwnership { events = events.map(Self.withoutOwnership) }
         return ExchangeComparison.difference(events: events, expected)
-    }
-
-    /// The events of a watch in protobuf.
-    private static func frames(_ bytes: [UInt8]) -> [JSONTree] {
-        var (rest, events) = (bytes[...], [JSONTree]())
-        while rest.count >= 4 {
-            let count = rest.prefix(4).reduce(0) { $0 << 8 | Int($1) }
-            var reader = ProtobufReader(rest.dropFirst(4).prefix(count))
-            rest = rest.dropFirst(4 + count)
-            guard case (1, .bytes(let type))? = reader.next(), case (2, .bytes(let raw))? = reader.next() else { break }
-            var inner = ProtobufReader(raw)
-            guard case (1, .bytes(let object))? = inner.next() else { break }
-            events.append([
-                "type": .string(String(decoding: type, as: UTF8.self)),
-                "object": KubernetesProtobuf.decoded(Array(object)) ?? .null,
-            ])
-        }
-        return events
     }
 }
 

@@ -125,7 +125,7 @@ struct FakeAPIServerTests {
     @Test("an unknown field selector is a 400, an unsupported request a 501")
     mutating func uncopied() {
         #expect(self.ask("GET", self.pods + "?fieldSelector=spec.image%3Dx").status == 400)
-        for target in ["/openapi/v2", "/apis/apiregistration.k8s.io/v1/apiservices", "/metrics"] {
+        for target in ["/openapi/v2", "/metrics"] {
             #expect(self.ask("GET", target).status == 501)
         }
         #expect(self.ask("GET", "/apis/example.com/v1/things").status == 404)

@@ -16,18 +16,17 @@ struct NamespaceTests {
     }
 
     @Test(
-        "finalizers can only be changed for the namespace in the path, and have to be valid names",
+        "finalizers can only be changed for the namespace in the path",
         arguments: [
-            (["name": "other"], ["kubernetes"], 400, nil), (["name": "a", "uid": "x"], ["kubernetes"], 409, nil),
-            (["name": "a", "resourceVersion": "1"], ["kubernetes"], 409, nil),
-            (["name": "a"], ["bad"], 422, "spec.finalizers[0]"), (["name": "a"], ["x.dev/mine"], 200, nil),
-        ] as [(JSONTree, JSONTree, Int, String?)])
-    mutating func finalizers(metadata: JSONTree, finalizers: JSONTree, status: Int, field: String?) {
+            (["name": "other"], ["kubernetes"], 400), (["name": "a", "uid": "x"], ["kubernetes"], 409),
+            (["name": "a", "resourceVersion": "1"], ["kubernetes"], 409),
+            (["name": "a"], ["x.dev/mine"], 200),
+        ] as [(JSONTree, JSONTree, Int)])
+    mutating func finalizers(metadata: JSONTree, finalizers: JSONTree, status: Int) {
         #expect(self.ask("POST", "/api/v1/namespaces", ["metadata": ["name": "a"]]).status == 201)
         let sent: JSONTree = ["metadata": metadata, "spec": ["finalizers": finalizers]]
         let answer = self.ask("PUT", "/api/v1/namespaces/a/finalize", sent)
         #expect(answer.status == status)
-        #expect(answer.body[path: ["details", "causes"]]?.elements.first?["field"]?.string == field)
         if status == 200 { #expect(answer.body[path: ["spec", "finalizers"]] == finalizers) }
     }
 

@@ -14,8 +14,6 @@ struct WatchTests {
 
     let clock: Clock
     var server: FakeAPIServer
-    static let metadataOnly = "application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io"
-    static let aggregated = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
 
     init() {
         let clock = Clock()
@@ -23,8 +21,8 @@ struct WatchTests {
         self.server = FakeAPIServer(now: { clock.seconds })
     }
 
-    mutating func open(_ target: String, accept: String = "application/json") throws -> WatchSubscription {
-        let response = self.server.respond(to: HTTPRequest(target: target, headers: ["Accept": accept]))
+    mutating func open(_ target: String) throws -> WatchSubscription {
+        let response = self.server.respond(to: HTTPRequest(target: target))
         guard case .watch(let watch) = response.body else { throw HTTPTransportError(.protocolViolation, target) }
         return watch
     }
@@ -63,27 +61,6 @@ struct WatchTests {
         #expect(told.isEnded)
     }
 
-    @Test("a watch of metadata has metadata in its events and bookmarks")
-    mutating func metadataWatch() throws {
-        self.create("a")
-        var watch = try self.open(
-            "/api/v1/configmaps?watch=1&allowWatchBookmarks=true", accept: Self.metadataOnly)
-        let events = self.server.events(for: &watch)
-        #expect(events.map { $0["type"] } == ["ADDED", "BOOKMARK"])
-        #expect(events.allSatisfy { $0["object"]?["kind"] == "PartialObjectMetadata" })
-    }
-
-    @Test("a watch of tables sends the columns once")
-    mutating func tableWatch() throws {
-        self.create("a")
-        self.create("b")
-        var watch = try self.open("/api/v1/configmaps?watch=1", accept: "application/json;as=Table;v=v1;g=meta.k8s.io")
-        let tables = self.server.events(for: &watch).map { $0["object"] }
-        #expect(tables.map { $0?["kind"] } == ["Table", "Table"])
-        #expect(tables[0]?["columnDefinitions"]?.elements.isEmpty == false)
-        #expect(tables[1]?["columnDefinitions"] == .null)
-    }
-
     @Test("a deleted pod is marked first and removed later; with a finalizer, when that is removed")
     mutating func deletion() throws {
         let pods = "/api/v1/namespaces/default/pods"
@@ -103,16 +80,6 @@ struct WatchTests {
         #expect(self.ask("\(pods)/b").status == 404)
     }
 
-    @Test("the old watch paths still work, for all objects or one")
-    mutating func oldPaths() throws {
-        self.create("a")
-        self.create("b")
-        var one = try self.open("/api/v1/watch/namespaces/default/configmaps/a")
-        #expect(self.server.events(for: &one).map { $0["object"]?["metadata"]?["name"] } == ["a"])
-        var all = try self.open("/api/v1/watch/configmaps")
-        #expect(self.server.events(for: &all).count == 2)
-    }
-
     @Test(
         "options that a watch does not support are refused",
         arguments: [
@@ -125,35 +92,17 @@ struct WatchTests {
     }
 
     @Test(
-        "the first requested format that is supported is used",
+        "a request is answered only if it accepts whole objects in JSON",
         arguments: [
-            ("", 200, "application/json"), ("*/*", 200, "application/json"),
-            ("application/yaml", 200, "application/yaml"),
-            ("application/xml, application/json;q=0.1", 200, "application/json"),
-            ("application/json;q=0.1, application/yaml;q=0.2", 200, "application/yaml"),
-            ("application/vnd.kubernetes.protobuf,application/json", 200, "application/vnd.kubernetes.protobuf"),
-            ("text/html", 406, "application/json"),
-            ("application/*", 406, "application/json"),
+            ("", 200), ("*/*", 200), ("application/xml, application/json;q=0.1", 200),
+            ("application/json;as=Table;v=v1;g=meta.k8s.io,application/json", 200),
+            ("application/json;as=Table;v=v1;g=meta.k8s.io", 501), ("application/yaml", 501),
+            ("application/vnd.kubernetes.protobuf", 501),
         ])
-    mutating func accept(accept: String, status: Int, type: String) {
+    mutating func accept(accept: String, status: Int) {
         let answer = self.ask("/api/v1/namespaces/default", accept.isEmpty ? [:] : ["Accept": accept])
         #expect(answer.status == status)
-        #expect(answer.headers["Content-Type"] == type)
-    }
-
-    @Test("aggregated discovery lists resources with their subresources, and is not sent again if its tag is unchanged")
-    mutating func aggregated() {
-        let first = self.ask("/apis", ["Accept": Self.aggregated])
-        let groups = JSONTree(parsing: first.text)?["items"]?.elements ?? []
-        let apps = groups.first { $0["metadata"]?["name"] == "apps" }
-        let resources = apps?["versions"]?.elements.first?["resources"]?.elements ?? []
-        let deployments = resources.first { $0["resource"] == "deployments" }
-        #expect(deployments?["subresources"]?.elements.map { $0["subresource"] } == ["scale", "status"])
-        #expect(deployments?["shortNames"] == ["deploy"])
-        #expect(!first.text.contains("podgroups"), "what is not served is absent")
-        let again = self.ask("/apis", ["Accept": Self.aggregated, "If-None-Match": first.headers["ETag"] ?? ""])
-        #expect(again.status == 304)
-        #expect(again.text.isEmpty)
+        #expect(answer.headers["Content-Type"] == "application/json")
     }
 
     @Test("health and unknown paths are plain text; an unknown version of a known group is a Status")

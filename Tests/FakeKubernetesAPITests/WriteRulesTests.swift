@@ -136,27 +136,4 @@ struct WriteRulesTests {
         #expect(self.ask("PATCH", "\(collection)/x/status?fieldManager=m", applied, type: Self.apply).status == 404)
         #expect(self.ask("GET", "\(collection)/x").status == 404)
     }
-
-    // MARK: Answers
-
-    @Test("writes return the requested format, except that a Status is always JSON")
-    mutating func forms() {
-        func asking(for form: String) -> [(String, String)] {
-            [("Accept", "application/json;as=\(form);g=meta.k8s.io;v=v1")]
-        }
-        let (part, table) = (asking(for: "PartialObjectMetadata"), asking(for: "Table"))
-        let object: JSONTree = ["metadata": ["name": "a"], "data": ["k": "v"]]
-        for (method, target, type) in [
-            ("POST", Self.maps, "application/json"), ("PUT", "\(Self.maps)/a", "application/json"),
-            ("PATCH", "\(Self.maps)/a", Self.merge),
-        ] {
-            let answer = self.ask(method, target, object, type: type, headers: part)
-            #expect(answer.body["kind"] == "PartialObjectMetadata")
-            #expect(answer.body["data"] == nil)
-        }
-        #expect(self.ask("PUT", "\(Self.maps)/a", object, headers: table).body["rows"]?.elements.count == 1)
-        #expect(self.ask("DELETE", "\(Self.maps)/a", headers: part).body["kind"] == "Status")
-        self.createPod("p")
-        #expect(self.ask("DELETE", "\(Self.pods)/p", headers: part).body["kind"] == "PartialObjectMetadata")
-    }
 }

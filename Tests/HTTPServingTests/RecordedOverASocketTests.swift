@@ -1,3 +1,4 @@
+import FakeKubernetesAPI
 import Foundation
 import HTTPTransport
 import KubernetesAPI
@@ -5,7 +6,6 @@ import Synchronization
 import Testing
 
 @testable import FakeAPIServerCommand
-@testable import FakeKubernetesAPI
 
 private enum Recordings {
     private static let folders = [
@@ -94,7 +94,6 @@ struct RecordedOverASocketTests {
                 let path = variable.value.string?.split(separator: "/").map(String.init) ?? []
                 pair.variables[variable.key] = read[path: path]?.string ?? ""
             }
-            if let tag = expected.headers["ETag"] { pair.variables["etag"] = tag.replacing("\"", with: "\\\"") }
         case .watch(var watch):
             try await Self.follow(&watch, request, entry, pair)
         }
@@ -120,22 +119,15 @@ struct RecordedOverASocketTests {
             pair.served.clockMoved()
         }
         let bytes = try await received
-        guard !watch.isProtobuf else {
-            #expect(bytes == events.flatMap(watch.written), "\(entry["name"]?.string ?? "")")
-            return
-        }
         let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n")
         let ours = lines.compactMap { JSONTree(parsing: String($0)) }
         #expect(ours.count == lines.count)
         #expect(Self.withoutProgress(ours) == Self.withoutProgress(events), "\(entry["name"]?.string ?? "")")
     }
 
-    /// Removes progress bookmarks and the ages in tables, because they depend on when a watch is read.
+    /// Removes progress bookmarks, because they depend on when a watch is read.
     private static func withoutProgress(_ events: [JSONTree]) -> [JSONTree] {
-        events.filter { $0["type"] != "BOOKMARK" || $0["object"]?["metadata"]?["annotations"] != nil }.map { event in
-            guard event["object"]?["kind"] == "Table" else { return event }
-            return JSONTree(parsing: event.text.replacing(/"(\d+m)?\d+[sm]"/, with: #""age""#)) ?? event
-        }
+        events.filter { $0["type"] != "BOOKMARK" || $0["object"]?["metadata"]?["annotations"] != nil }
     }
 
     private static func request(_ request: JSONTree, _ variables: [String: String]) -> HTTPRequest {
@@ -148,7 +140,10 @@ struct RecordedOverASocketTests {
         let filled = JSONTree(parsing: text) ?? request
         // Sets the same user agent for both, because it becomes the name of the field manager.
         var headers: HTTPHeaders = ["User-Agent": "tester/1"]
-        for header in filled["headers"]?.members ?? [] { headers.add(header.key, header.value.string ?? "") }
+        // Some lists and watches were recorded as metadata only, which the fake server does not offer.
+        for header in filled["headers"]?.members ?? [] where !header.value.text.contains("as=PartialObjectMetadata") {
+            headers.add(header.key, header.value.string ?? "")
+        }
         let body = filled["body"]?["text"]?.string.map { Array($0.utf8) } ?? filled["body"]?.bytes ?? []
         return HTTPRequest(
             method: filled["method"]?.string ?? "", target: filled["path"]?.string ?? "", headers: headers, body: body,

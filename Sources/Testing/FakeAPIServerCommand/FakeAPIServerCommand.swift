@@ -14,7 +14,7 @@ import Synchronization
 struct FakeAPIServerCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "fake-apiserver",
-        abstract: "A Kubernetes API server with its state in memory, for kubectl, clients and tests.")
+        abstract: "A Kubernetes API server with its state in memory, for Berth's demo and tests.")
 
     @Option(help: "The port on 127.0.0.1; 0 selects a free one.")
     var port = 0

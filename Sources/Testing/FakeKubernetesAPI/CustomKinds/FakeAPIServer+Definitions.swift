@@ -15,7 +15,6 @@ extension FakeAPIServer {
             definition[path: ["spec", "conversion"]] = ["strategy": "None"]
         }
         let versions = definition[path: ["spec", "versions"]]?.elements ?? []
-        if !versions.isEmpty { definition[path: ["spec", "versions"]] = .array(versions.map(Self.writtenVersion)) }
         let stored = versions.first { $0["storage"] == .boolean(true) }?["name"].map { [$0] } ?? []
         if definition[path: ["status", "storedVersions"]] ?? .null == .null {
             definition["status"] = [
@@ -24,88 +23,28 @@ extension FakeAPIServer {
         }
     }
 
-    private static func writtenVersion(_ version: JSONTree) -> JSONTree {
-        let path = ["schema", "openAPIV3Schema"]
-        guard let schema = version[path: path], schema != .null else { return version }
-        var written = version
-        written[path: path] = ValueSchema(tree: schema).written.tree
-        return written
-    }
-
     /// The custom resource of a kind. Nil for built-in kinds.
     func customResource(_ kind: ResourceKind) -> CustomResource? {
         kind.isCustom ? self.customResources["\(kind.apiVersion)/\(kind.plural)"] : nil
     }
 
-    /// Warns about validation rules that this server cannot evaluate. They are ignored.
-    mutating func warnOfRules(_ definition: JSONTree) {
-        for version in definition[path: ["spec", "versions"]]?.elements ?? [] {
-            let schema = ValueSchema(tree: version[path: ["schema", "openAPIV3Schema"]] ?? [:])
-            self.warnings += schema.unknownRules.map { "this fake API server does not evaluate the rule \($0)" }
-        }
-    }
-
-    /// Serves the kinds of a definition, unless another definition already uses their names. Records the result in the
-    /// definition's conditions.
+    /// Serves the kinds of a new definition, and records that in its status.
     mutating func establish(_ definition: JSONTree, at key: ObjectStore.Key) {
-        let (names, conflict) = self.acceptedNames(of: definition, at: key)
-        if conflict == nil { self.serve(definition) }
-        func condition(_ type: JSONTree, _ reason: String, _ message: JSONTree) -> JSONTree {
+        self.serve(definition)
+        func condition(_ type: JSONTree, _ reason: JSONTree, _ message: JSONTree) -> JSONTree {
             [
-                "type": type, "status": conflict == nil ? "True" : "False", "lastTransitionTime": self.timestamp,
-                "reason": .string(reason), "message": message,
+                "type": type, "status": "True", "lastTransitionTime": self.timestamp, "reason": reason,
+                "message": message,
             ]
         }
-        var established = definition
-        established[path: ["status", "acceptedNames"]] = names
+        var established: JSONTree = definition
+        established[path: ["status", "acceptedNames"]] = definition[path: ["spec", "names"]]
         established[path: ["status", "conditions"]] = [
-            condition(
-                "NamesAccepted", conflict ?? "NoConflicts",
-                conflict == nil ? "no conflicts found" : "a name is already in use"),
-            condition(
-                "Established", conflict == nil ? "InitialNamesAccepted" : "NotAccepted",
-                conflict == nil ? "the initial names have been accepted" : "not all names are accepted"),
+            condition("NamesAccepted", "NoConflicts", "no conflicts found"),
+            condition("Established", "InitialNamesAccepted", "the initial names have been accepted"),
         ]
         self.noteServerOwnership(.definitions, old: definition, &established)
         self.store.write(established, at: key)
-    }
-
-    /// The names that no other definition in the group uses, and the reason for a name conflict, if any. If there are
-    /// several conflicts, only the last one is reported.
-    private func acceptedNames(
-        of definition: JSONTree, at key: ObjectStore.Key
-    ) -> (names: JSONTree, conflict: String?) {
-        let group = ["spec", "group"]
-        let others = self.store.objects(of: .definitions).filter { other, object in
-            other != key && object[path: group] == definition[path: group]
-        }.compactMap { $0.value[path: ["status", "acceptedNames"]] }
-        func taken(_ fields: [String]) -> [JSONTree] {
-            others.flatMap { names in fields.flatMap { names[$0].map(Self.each) ?? [] } }
-        }
-        let (resources, kinds) = (taken(["plural", "singular", "shortNames"]), taken(["kind", "listKind"]))
-        var names = definition[path: ["spec", "names"]] ?? [:]
-        var conflict: String?
-        for (field, taken, reason) in [
-            ("plural", resources, "PluralConflict"), ("singular", resources, "SingularConflict"),
-            ("shortNames", resources, "ShortNamesConflict"), ("kind", kinds, "KindConflict"),
-            ("listKind", kinds, "ListKindConflict"),
-        ] where names[field].map(Self.each)?.contains(where: taken.contains) ?? false {
-            names[field] = ["plural", "kind"].contains(field) ? "" : nil
-            conflict = reason
-        }
-        return (names, conflict)
-    }
-
-    /// A single name, or all names of a list.
-    private static func each(_ names: JSONTree) -> [JSONTree] {
-        if case .array(let elements) = names { return elements }
-        return names == "" ? [] : [names]
-    }
-
-    /// Whether the kinds of a definition are served.
-    static func isEstablished(_ definition: JSONTree) -> Bool {
-        (definition[path: ["status", "conditions"]]?.elements ?? [])
-            .contains { $0["type"] == "Established" && $0["status"] == "True" }
     }
 
     mutating func serve(_ definition: JSONTree) {
@@ -134,9 +73,6 @@ extension FakeAPIServer {
         }
         self.withdraw(definition)
         self.store.write(nil, at: key)
-        // The deleted definition's names are free now. Retry the definitions that had a name conflict.
-        let waiting = self.store.objects(of: .definitions).filter { !Self.isEstablished($0.value) }
-        for (other, object) in waiting.sorted(by: { $0.key < $1.key }) { self.establish(object, at: other) }
         var last = definition
         last[path: ["metadata", "deletionTimestamp"]] = self.timestamp
         let terminating: JSONTree = [

@@ -4,13 +4,11 @@ import KubernetesAPI
 struct ValueSchema: Sendable, Equatable {
     let tree: JSONTree
 
-    var type: String? { self.tree["type"]?.string }
     var isNullable: Bool { self.tree["nullable"] == .boolean(true) }
     /// Whether unknown fields are kept.
     var isOpen: Bool { self.tree["x-kubernetes-preserve-unknown-fields"] == .boolean(true) }
     /// Whether the value is a whole object, whose kind and metadata are allowed without being in the schema.
     var isResource: Bool { self.tree["x-kubernetes-embedded-resource"] == .boolean(true) }
-    var isNumberOrText: Bool { self.tree["x-kubernetes-int-or-string"] == .boolean(true) }
     var preset: JSONTree? { self.tree["default"] }
     var items: ValueSchema? { self.part("items") }
     var properties: [(key: String, schema: ValueSchema)] {
@@ -26,8 +24,6 @@ struct ValueSchema: Sendable, Equatable {
         guard let tree = self.tree[key], case .object = tree else { return nil }
         return ValueSchema(tree: tree)
     }
-
-    func parts(_ key: String) -> [ValueSchema] { (self.tree[key]?.elements ?? []).map(ValueSchema.init) }
 
     // MARK: Completing values
 
@@ -88,25 +84,5 @@ struct ValueSchema: Sendable, Equatable {
             value = .array(elements)
         default: break
         }
-    }
-
-    /// The schema as the server stores it, without settings that have no effect.
-    var written: ValueSchema {
-        let kept = self.tree.members.compactMap { member -> JSONTree.Member? in
-            switch (member.key, member.value) {
-            case ("default", _), ("example", _), ("enum", _), ("x-kubernetes-preserve-unknown-fields", _): member
-            case ("items", .object), ("additionalProperties", .object), ("not", .object):
-                .init(member.key, ValueSchema(tree: member.value).written.tree)
-            case ("properties", .object(let fields)) where !fields.isEmpty:
-                .init(
-                    member.key,
-                    .object(fields.map { .init($0.key, ValueSchema(tree: $0.value).written.tree) }))
-            case ("allOf", .array(let parts)), ("anyOf", .array(let parts)), ("oneOf", .array(let parts)):
-                .init(member.key, .array(parts.map { ValueSchema(tree: $0).written.tree }))
-            case (_, .boolean(false)), (_, ""), (_, .null), (_, []), (_, [:]): nil
-            default: member
-            }
-        }
-        return ValueSchema(tree: .object(kept))
     }
 }

@@ -93,16 +93,6 @@ struct APIFailure: Error, Sendable, Equatable {
             .init(field: field, reason: "FieldValueTooLong", message: "Too long: may not be more than \(limit) bytes")
         }
 
-        static func tooMany(_ field: String, _ count: Int, _ limit: Int64) -> Self {
-            .init(
-                field: field, reason: "FieldValueTooMany",
-                message: "Too many: \(count): must have at most \(limit) items")
-        }
-
-        static func invalidType(_ field: String, _ message: String) -> Self {
-            .init(field: field, reason: "FieldValueTypeInvalid", message: "Invalid value: \(message)")
-        }
-
         static func notFound(_ field: String, _ value: String) -> Self {
             .init(field: field, reason: "FieldValueNotFound", message: "Not found: \"\(value)\"")
         }
@@ -143,12 +133,6 @@ struct APIFailure: Error, Sendable, Equatable {
         return .init(
             code: 422, reason: "Invalid", message: " \"\" is invalid: patch: \(why)",
             details: ["causes": .array([cause.tree])])
-    }
-
-    static func notAcceptable(_ types: String, details: JSONTree? = nil) -> Self {
-        .init(
-            code: 406, reason: "NotAcceptable", message: "only the following media types are accepted: \(types)",
-            details: details)
     }
 
     static let methodNotAllowed = APIFailure(

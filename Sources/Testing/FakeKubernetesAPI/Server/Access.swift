@@ -127,21 +127,6 @@ struct AccessRules {
         }?.why
     }
 
-    /// All permissions of the user in a namespace, for a `SelfSubjectRulesReview`.
-    func summary(_ user: RequestUser, in namespace: String) -> JSONTree {
-        var rules = self.bindings(user, in: namespace).map(\.rules)
-        if user.isAdministrator {
-            let everything: JSONTree = ["verbs": ["*"], "apiGroups": ["*"], "resources": ["*"]]
-            rules.append([everything, ["verbs": ["*"], "nonResourceURLs": ["*"]]])
-        }
-        let all = rules.flatMap(\.self)
-        return [
-            "resourceRules": .array(all.filter { $0["nonResourceURLs"] == nil }),
-            "nonResourceRules": .array(all.filter { $0["nonResourceURLs"] != nil }),
-            "incomplete": .boolean(false),
-        ]
-    }
-
     /// The default ClusterRoles that every cluster has, each with the group that it is bound to.
     private static let commonRoles: [(name: String, group: String, rules: [JSONTree])] = [
         (
@@ -149,9 +134,8 @@ struct AccessRules {
             [
                 [
                     "verbs": ["create"], "apiGroups": ["authorization.k8s.io"],
-                    "resources": ["selfsubjectaccessreviews", "selfsubjectrulesreviews"],
-                ],
-                ["verbs": ["create"], "apiGroups": ["authentication.k8s.io"], "resources": ["selfsubjectreviews"]],
+                    "resources": ["selfsubjectaccessreviews"],
+                ]
             ]
         ),
         (
@@ -160,28 +144,7 @@ struct AccessRules {
                 [
                     "verbs": ["get"],
                     "nonResourceURLs": [
-                        "/api", "/api/*", "/apis", "/apis/*", "/healthz", "/livez", "/openapi", "/openapi/*", "/readyz",
-                        "/version", "/version/",
-                    ],
-                ]
-            ]
-        ),
-        (
-            "system:public-info-viewer", "system:authenticated",
-            [
-                ["verbs": ["get"], "nonResourceURLs": ["/healthz", "/livez", "/readyz", "/version", "/version/"]],
-                // The real server from which responses were recorded has this rule, too.
-                ["verbs": ["get"], "nonResourceURLs": ["/.well-known", "/.well-known/*"]],
-            ]
-        ),
-        (
-            "system:service-account-issuer-discovery", "system:serviceaccounts",
-            [
-                [
-                    "verbs": ["get"],
-                    "nonResourceURLs": [
-                        "/.well-known/openid-configuration", "/.well-known/openid-configuration/", "/openid/v1/jwks",
-                        "/openid/v1/jwks/",
+                        "/api", "/api/*", "/apis", "/apis/*", "/healthz", "/livez", "/readyz", "/version",
                     ],
                 ]
             ]

@@ -1,6 +1,6 @@
 import KubernetesAPI
 
-/// Sets fields that depend on other objects or are chosen at random: service accounts, priorities, addresses, ports.
+/// Sets fields that depend on other objects: service accounts, priorities and runtime classes.
 extension FakeAPIServer {
     mutating func admit(_ kind: ResourceKind, _ object: inout JSONTree, _ name: String) throws(APIFailure) {
         switch kind.builtInKind {
@@ -15,21 +15,11 @@ extension FakeAPIServer {
         }
     }
 
-    func admitUpdate(_ kind: ResourceKind, _ object: inout JSONTree, old: JSONTree) throws(APIFailure) {
-        switch kind.builtInKind {
-        case "Pod":
-            Self.addTolerations(&object)
-            for field in ["priority", "preemptionPolicy"] where object[path: ["spec", field]] == nil {
-                object[path: ["spec", field]] = old[path: ["spec", field]]
-            }
-        case "Service": Self.keepAllocated(old, &object)
-        default: break
+    static func admitUpdate(of pod: inout JSONTree, old: JSONTree) {
+        Self.addTolerations(&pod)
+        for field in ["priority", "preemptionPolicy"] where pod[path: ["spec", field]] == nil {
+            pod[path: ["spec", field]] = old[path: ["spec", field]]
         }
-    }
-
-    /// Allocates a Service's addresses. Called after all checks, so that no address is allocated for a refused object.
-    mutating func allocate(_ kind: ResourceKind, _ object: inout JSONTree) {
-        if kind.builtInKind == "Service" { self.allocateAddresses(&object) }
     }
 
     // MARK: Pods
@@ -183,47 +173,5 @@ extension FakeAPIServer {
                     "creationTimestamp": self.timestamp,
                 ],
             ], at: key)
-    }
-
-    // MARK: Services
-
-    private mutating func allocateAddresses(_ service: inout JSONTree) {
-        let type = service[path: ["spec", "type"]]?.string ?? ""
-        guard type != "ExternalName" else { return }
-        if service[path: ["spec", "clusterIP"]]?.string ?? "" == "" {
-            let number = self.nextRandom()
-            service[path: ["spec", "clusterIP"]] = .string(
-                "10.\(96 + number % 16).\(number >> 8 % 256).\(number >> 16 % 254 + 1)")
-        }
-        if let address = service[path: ["spec", "clusterIP"]] { service[path: ["spec", "clusterIPs"]] = [address] }
-        // Without a selector the address families of the endpoints are unknown.
-        let isOpen = service[path: ["spec", "clusterIP"]] == "None" && service[path: ["spec", "selector"]] == nil
-        let families: JSONTree = isOpen ? ["IPv4", "IPv6"] : ["IPv4"]
-        let policy: JSONTree = isOpen ? "RequireDualStack" : "SingleStack"
-        for (field, value) in [("ipFamilies", families), ("ipFamilyPolicy", policy)]
-        where service[path: ["spec", field]] == nil {
-            service[path: ["spec", field]] = value
-        }
-        guard type == "NodePort" || type == "LoadBalancer" else { return }
-        guard case .array(var ports)? = service[path: ["spec", "ports"]] else { return }
-        for index in ports.indices where ports[index]["nodePort"] == nil {
-            ports[index]["nodePort"] = .integer(30_000 + Int64(self.nextRandom() % 2_768))
-        }
-        service[path: ["spec", "ports"]] = .array(ports)
-    }
-
-    /// Keeps allocated values that an update leaves out.
-    static func keepAllocated(_ old: JSONTree, _ new: inout JSONTree) {
-        guard old[path: ["spec", "type"]] == new[path: ["spec", "type"]] else { return }
-        for field in ["clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy"]
-        where new[path: ["spec", field]] ?? "" == "" {
-            new[path: ["spec", field]] = old[path: ["spec", field]]
-        }
-        let before = old[path: ["spec", "ports"]]?.elements ?? []
-        Defaults.eachElement(&new, ["spec", "ports"]) { port in
-            guard port["nodePort"] == nil else { return }
-            port["nodePort"] =
-                before.first { $0["port"] == port["port"] && $0["protocol"] == port["protocol"] }?["nodePort"]
-        }
     }
 }

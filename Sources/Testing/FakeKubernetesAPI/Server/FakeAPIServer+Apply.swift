@@ -39,12 +39,12 @@ extension FakeAPIServer {
         request.headers["Content-Type"]?.hasPrefix("application/apply-patch+yaml") ?? false
     }
 
-    /// Parses the JSON or YAML body of an apply request. Throws if it is not valid for the target.
-    func configuration(
+    /// Parses the JSON body of an apply request. Throws if it is not valid for the target.
+    private func configuration(
         _ target: RequestTarget, _ name: String, _ request: HTTPRequest
     ) throws(APIFailure) -> JSONTree {
-        let parsed = JSONTree(parsing: String(decoding: request.body, as: UTF8.self)) ?? JSONTree(yaml: request.body)
-        guard let applied = parsed, case .object = applied else { throw .badRequest("error decoding YAML") }
+        let parsed = JSONTree(parsing: String(decoding: request.body, as: UTF8.self))
+        guard let applied = parsed, case .object = applied else { throw .badRequest("the body is not a JSON object") }
         guard applied["apiVersion"]?.string == target.kind.apiVersion, applied["kind"]?.string == target.kind.kind
         else {
             throw .badRequest("apiVersion and kind must be those of the path")
@@ -61,9 +61,6 @@ extension FakeAPIServer {
         }
         if let mismatch = BuiltInType.of(target.kind)?.mismatch(applied) {
             throw .failed("failed to create typed patch object: \(mismatch.path): expected \(mismatch.expected)")
-        }
-        if let place = self.customResource(target.kind)?.schema.mistyped(applied) {
-            throw .failed("failed to create typed patch object: \(place): unexpected type")
         }
         guard Self.hasDistinctElements(applied, self.structure(of: target.kind)) else {
             throw .failed("failed to create typed patch object: an element without its key, or two with the same one")
@@ -90,12 +87,11 @@ extension FakeAPIServer {
     }
 
     func structure(of kind: ResourceKind) -> FieldStructure {
-        self.customResource(kind).map { .schema($0.schema) }
-            ?? .builtIn(BuiltInType.of(kind).map(BuiltInType.Shape.structure) ?? .any)
+        BuiltInType.of(kind).map { .builtIn(.structure($0)) } ?? .schema(self.customResource(kind)?.schema)
     }
 
     /// Refuses changes to fields of other managers, unless the request forces them.
-    static func checkConflicts(
+    private static func checkConflicts(
         _ ownership: FieldOwnership, _ changed: Set<FieldPath>, _ manager: FieldOwnership.Manager,
         _ target: RequestTarget
     ) throws(APIFailure) {

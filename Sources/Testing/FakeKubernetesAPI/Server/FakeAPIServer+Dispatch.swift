@@ -6,96 +6,62 @@ extension FakeAPIServer {
     mutating func dispatch(_ request: HTTPRequest, _ target: RequestTarget) throws(APIFailure) -> Reply {
         let kind = target.kind
         try self.checkOptions(request, target)
-        let old = "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice"
-        let deprecation = kind.builtInKind == "Endpoints" ? old : self.customResource(kind)?.deprecation
-        if let deprecation { self.warnings.append(deprecation) }
-        let form = try self.negotiate(request, kind).form
-        if request.method == "GET", target.subresource == nil { return try self.read(target, form) }
+        if request.method == "GET", target.subresource == nil { return try self.read(target) }
         if !["GET", "DELETE"].contains(request.method), ResourceKind.alwaysEmpty.contains(kind) {
             throw .notCopied("writing \(kind.plural)")
         }
-        if ["POST", "PUT"].contains(request.method) { try self.checkDuplicates(request, target) }
-        guard let name = target.name else { return try self.answerCollection(request, target, form) }
-        guard let subresource = target.subresource else { return try self.answerObject(request, target, name, form) }
-        guard (kind.subresources + kind.uncopiedSubresources).contains(subresource) else {
+        guard let name = target.name else { return try self.answerCollection(request, target) }
+        guard let subresource = target.subresource else { return try self.answerObject(request, target, name) }
+        guard kind.subresources.contains(subresource) else {
             throw kind.isCustom ? .notFound(kind, name) : .resourceNotFound
         }
         // These subresources read and write the whole object, but may change only some of its fields.
-        let isPart =
-            ["status", "resize", "ephemeralcontainers"].contains(subresource)
-            || subresource == "finalize" && request.method == "PUT"
+        let isPart = subresource == "status" || subresource == "finalize" && request.method == "PUT"
         return isPart
-            ? try self.answerObject(request, target, name, form)
+            ? try self.answerObject(request, target, name)
             : try self.answerSubresource(request, target, name, subresource)
     }
 
     /// Reads an object or a list, or opens a watch.
-    private mutating func read(_ target: RequestTarget, _ form: ObjectMediaForm) throws(APIFailure) -> Reply {
-        if target.name == nil, target.isSet("watch") {
-            var watch = try self.watch(target, form)
-            guard self.answerEncoding != .yaml else {
-                throw .notAcceptable("application/json;stream=watch, \(KubernetesProtobuf.mediaType);stream=watch")
-            }
-            watch.isProtobuf = self.answerEncoding == .protobuf
-            return .watch(watch)
-        }
-        let whole: JSONTree
-        if let name = target.name { whole = try self.existing(target, name) } else { whole = try self.list(target) }
-        return try self.answer(200, whole, target, form)
-    }
-
-    /// Builds the response to a read or write in the requested form: whole, table or metadata only. A `Status` is
-    /// always returned whole.
-    ///
-    /// Do not write in an argument of this call. Swift copies `self` first, so the write would copy all objects.
-    private func answer(
-        _ status: Int, _ whole: JSONTree, _ target: RequestTarget, _ form: ObjectMediaForm
-    ) throws(APIFailure) -> Reply {
-        if whole["kind"] == "Status" { return .answer(status: status, body: whole) }
-        if case .table = form { try Self.checkTableOptions(target) }
-        let isList = whole["kind"]?.string == "\(target.kind.kind)List"
-        if case .metadataOnly(_, let wantsList) = form, wantsList != isList {
-            throw APIFailure(
-                code: 406, reason: "NotAcceptable",
-                message: "the metadata of \(wantsList ? "a list" : "one object") was asked for, and this is the other"
-            )
-        }
-        return .answer(status: status, body: self.formed(whole, target, form))
+    private func read(_ target: RequestTarget) throws(APIFailure) -> Reply {
+        if let name = target.name { return .answer(status: 200, body: try self.existing(target, name)) }
+        if target.isSet("watch") { return .watch(try self.watch(target)) }
+        return .answer(status: 200, body: try self.list(target))
     }
 
     private mutating func answerCollection(
-        _ request: HTTPRequest, _ target: RequestTarget, _ form: ObjectMediaForm
+        _ request: HTTPRequest, _ target: RequestTarget
     ) throws(APIFailure) -> Reply {
         let isEverywhere = target.kind.isNamespaced && target.namespace == nil
         if isEverywhere, target.kind.isCustom { throw .pageNotFound }
         switch request.method {
         case "POST" where !isEverywhere:
             let created = try self.create(target, Self.object(request))
-            return try self.answer(201, created, target, form)
+            return .answer(status: 201, body: created)
         case "DELETE" where !isEverywhere && target.kind != .namespaces:
             let deleted = try self.deleteCollection(target, request)
-            return try self.answer(200, deleted, target, form)
+            return .answer(status: 200, body: deleted)
         default: throw .methodNotAllowed
         }
     }
 
     private mutating func answerObject(
-        _ request: HTTPRequest, _ target: RequestTarget, _ name: String, _ form: ObjectMediaForm
+        _ request: HTTPRequest, _ target: RequestTarget, _ name: String
     ) throws(APIFailure) -> Reply {
         switch request.method {
-        case "GET": return try self.answer(200, self.existing(target, name), target, form)
+        case "GET": return .answer(status: 200, body: try self.existing(target, name))
         case "PUT":
             let (status, body) = try self.replace(target, name, request)
-            return try self.answer(status, body, target, form)
+            return .answer(status: status, body: body)
         case "PATCH" where Self.isApply(request):
             let (status, body) = try self.apply(target, name, request)
-            return try self.answer(status, body, target, form)
+            return .answer(status: status, body: body)
         case "PATCH":
             let patched = try self.patch(target, name, request)
-            return try self.answer(200, patched, target, form)
+            return .answer(status: 200, body: patched)
         case "DELETE" where target.subresource == nil:
             let deleted = try self.delete(target, name, request)
-            return try self.answer(200, deleted, target, form)
+            return .answer(status: 200, body: deleted)
         default: throw .methodNotAllowed
         }
     }
@@ -105,8 +71,6 @@ extension FakeAPIServer {
     ) throws(APIFailure) -> Reply {
         let kind = target.kind
         switch (request.method, subresource) {
-        case (_, "log"), (_, "exec"), (_, "attach"), (_, "portforward"):
-            return try self.onNode(target, name, subresource)
         case ("POST", "binding"):
             return .answer(
                 status: 201, body: try self.bind(target, name, self.readAction("v1.Binding", target, name, request)))
@@ -114,10 +78,7 @@ extension FakeAPIServer {
         case ("GET", "scale"): return .answer(status: 200, body: self.scale(try self.existing(target, name), kind))
         case ("PUT", "scale"), ("PATCH", "scale"):
             return .answer(status: 200, body: try self.rescale(target, name, request))
-        default:
-            if kind.subresources.contains(subresource) { throw .methodNotAllowed }
-            _ = try self.existing(target, name)
-            throw .notCopied("\(request.method) of \(subresource)")
+        default: throw .methodNotAllowed
         }
     }
 
@@ -164,21 +125,5 @@ extension FakeAPIServer {
         case "PATCH": "PatchOptions"
         default: "DeleteOptions"
         }
-    }
-
-    /// Handles subresources that a kubelet serves, such as `log`. For a pod without a node the response is that of a
-    /// real server. For other pods it is 501.
-    private func onNode(_ target: RequestTarget, _ name: String, _ subresource: String) throws(APIFailure) -> Reply {
-        let pod = try self.existing(target, name)
-        let lists = ["containers", "initContainers", "ephemeralContainers"]
-        let containers = lists.flatMap { pod[path: ["spec", $0]]?.elements ?? [] }
-        if let container = target.options["container"], !container.isEmpty, subresource != "portforward",
-            !containers.contains(where: { $0["name"]?.string == container })
-        {
-            throw .badRequest("container \(container) is not valid for pod \(name)")
-        }
-        guard pod[path: ["spec", "nodeName"]]?.string ?? "" == "" else { throw .notCopied("\(subresource) of a pod") }
-        if subresource == "log" { return .answer(status: 204, body: .null) }
-        throw .badRequest("pod \(name) does not have a host assigned")
     }
 }

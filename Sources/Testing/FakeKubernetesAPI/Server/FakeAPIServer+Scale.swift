@@ -44,7 +44,7 @@ extension FakeAPIServer {
             scale = try self.read(try Self.object(request), place)
             try Self.checkName(scale, name, target)
         } else if Self.isApply(request) {
-            scale = try self.appliedScale(target, object, request)
+            throw .notCopied("server-side apply of a scale")
         } else {
             scale = try self.patched(self.scale(object, target.kind), place, request)
         }
@@ -65,23 +65,6 @@ extension FakeAPIServer {
             scale["metadata"]?["resourceVersion"] ?? object["metadata"]?["resourceVersion"]
         return self.scale(
             try self.update(main, name, old: object, new: self.typed(new, target.kind)), target.kind)
-    }
-
-    /// The `Scale` object after a server-side apply to the scale subresource.
-    private mutating func appliedScale(
-        _ main: RequestTarget, _ object: JSONTree, _ request: HTTPRequest
-    ) throws(APIFailure) -> JSONTree {
-        var target = main
-        target.kind = .scales
-        let applied = try self.configuration(target, main.name ?? "", request)
-        var scale = self.scale(object, main.kind)
-        guard let replicas = applied[path: ["spec", "replicas"]] else { return scale }
-        let path = self.replicasPath(main.kind).map { "f:\($0)" }
-        let changed: Set<FieldPath> = replicas == scale[path: ["spec", "replicas"]] ? [] : [path]
-        try Self.checkConflicts(self.ownership(of: object, main), changed, Self.manager(request, main), main)
-        self.appliedFields = [path]
-        scale[path: ["spec", "replicas"]] = replicas
-        return scale
     }
 
     /// Deletes the objects that a list with the same options contains, and returns that list.

@@ -7,7 +7,6 @@ public import KubernetesAPI
 public struct WatchSubscription: Sendable {
     let target: RequestTarget
     let selector: ObjectSelector
-    let form: ObjectMediaForm
     var version: Int64
     /// In seconds since 1970.
     let deadline: Int64?
@@ -19,25 +18,16 @@ public struct WatchSubscription: Sendable {
     var typeVersion: Int64
     /// When the next progress bookmark is due, in seconds since 1970. Nil if bookmarks are not allowed.
     var bookmarkTime: Int64?
-    /// Whether an event has already contained the columns of a table. Later events leave them out.
-    var hasToldColumns = false
-    /// Whether events are sent in protobuf instead of lines of JSON.
-    var isProtobuf = false
     /// Whether this watch is on core `v1` Events, which use the older field names.
     var hasOldNames = false
     public internal(set) var isEnded = false
-
-    /// An event as it is sent to the client.
-    func written(_ event: JSONTree) -> [UInt8] {
-        self.isProtobuf ? KubernetesProtobuf.frame(event) : Array((event.text + "\n").utf8)
-    }
 }
 
 extension FakeAPIServer {
     /// The time between two progress bookmarks, in seconds.
     private static let bookmarkInterval: Int64 = 60
 
-    func watch(_ target: RequestTarget, _ form: ObjectMediaForm) throws(APIFailure) -> WatchSubscription {
+    func watch(_ target: RequestTarget) throws(APIFailure) -> WatchSubscription {
         let selector = try Self.selector(target)
         try Self.checkWatchOptions(target)
         let asked = target.options["resourceVersion"] ?? ""
@@ -47,7 +37,7 @@ extension FakeAPIServer {
             throw .failed("resourceVersion: Invalid value: \"\(asked)\": invalid syntax")
         }
         if requested > self.store.version, sendsInitial == true {
-            return self.tooEarly(target, selector, form, requested)
+            return self.tooEarly(target, selector, requested)
         }
         var initial: [JSONTree] = []
         var version = requested
@@ -63,7 +53,7 @@ extension FakeAPIServer {
         let timeout = target.options["timeoutSeconds"].flatMap(Int64.init)
         let deadline = timeout.flatMap { $0 > 0 ? self.now() + min($0, 1_000_000) : nil }
         var watch = WatchSubscription(
-            target: target, selector: selector, form: form, version: version, deadline: deadline, initial: initial,
+            target: target, selector: selector, version: version, deadline: deadline, initial: initial,
             toldVersion: version, typeVersion: version)
         if allowsBookmarks { watch.bookmarkTime = self.nextBookmark(before: deadline) }
         return watch
@@ -72,11 +62,11 @@ extension FakeAPIServer {
     /// The watch for a streaming list that asks for a resource version newer than the server's. It sends one error and
     /// ends.
     private func tooEarly(
-        _ target: RequestTarget, _ selector: ObjectSelector, _ form: ObjectMediaForm, _ version: Int64
+        _ target: RequestTarget, _ selector: ObjectSelector, _ version: Int64
     ) -> WatchSubscription {
         let failure = Self.fromTheFuture(version, self.store.version)
         return WatchSubscription(
-            target: target, selector: selector, form: form, version: self.store.version, deadline: self.now(),
+            target: target, selector: selector, version: self.store.version, deadline: self.now(),
             initial: [["type": "ERROR", "object": failure.status]], toldVersion: version, typeVersion: 0)
     }
 
@@ -119,7 +109,7 @@ extension FakeAPIServer {
             watch.isEnded = true
             let failure = APIFailure.expired(
                 "too old resource version: \(watch.version) (\(self.store.compactedVersion))")
-            return events.map { self.formed($0, &watch) } + [["type": "ERROR", "object": failure.status]]
+            return events.map { self.formed($0, watch) } + [["type": "ERROR", "object": failure.status]]
         }
         for change in self.store.changes(after: watch.version) where change.key.kind == watch.target.kind {
             watch.typeVersion = change.version
@@ -137,23 +127,16 @@ extension FakeAPIServer {
             watch.bookmarkTime = self.nextBookmark(before: watch.deadline)
         }
         if let deadline = watch.deadline, self.now() >= deadline { watch.isEnded = true }
-        return events.map { self.formed($0, &watch) }
+        return events.map { self.formed($0, watch) }
     }
 
-    /// The event with its object in the requested format.
-    private func formed(_ event: JSONTree, _ watch: inout WatchSubscription) -> JSONTree {
+    /// The event with its object in the version that the watch asked for.
+    private func formed(_ event: JSONTree, _ watch: WatchSubscription) -> JSONTree {
         var event = event
         if watch.target.kind.isCustom, event["type"] != "ERROR", let object = event["object"] {
             event["object"] = watch.target.kind.inItsVersion(object)
         }
         if watch.hasOldNames, let object = event["object"] { event["object"] = Self.coreForm(object) }
-        guard watch.form != .whole, let object = event["object"] else { return event }
-        var formed = self.formed(object, watch.target, watch.form)
-        if case .table = watch.form {
-            if watch.hasToldColumns { formed["columnDefinitions"] = .null }
-            watch.hasToldColumns = true
-        }
-        event["object"] = formed
         return event
     }
 
@@ -180,12 +163,7 @@ extension FakeAPIServer {
         for member in BuiltInType.of(kind)?.empty.members ?? [] where object[member.key] == nil {
             object[member.key] = member.value
         }
-        if ["Deployment", "ReplicaSet", "StatefulSet"].contains(kind.builtInKind) {
-            object[path: ["spec", "replicas"]] = 0
-        }
-        if kind.builtInKind == "DaemonSet" {
-            object[path: ["metadata", "annotations", "deprecated.daemonset.template.generation"]] = "0"
-        }
+        if kind.builtInKind == "Deployment" { object[path: ["spec", "replicas"]] = 0 }
         return ["type": "BOOKMARK", "object": object]
     }
 }

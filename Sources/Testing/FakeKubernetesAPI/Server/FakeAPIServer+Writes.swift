@@ -95,15 +95,10 @@ extension FakeAPIServer {
         if let namespace = target.namespace { try self.checkNamespace(namespace, kind, name) }
         try self.admit(kind, &object, name)
         ResourceStrategy.prepareCreate(kind, &object, servesPodGroups: self.servesPodGroups)
-        if kind == .definitions { self.warnOfRules(object) }
-        let causes =
-            Validation.causes(self.judged(kind), object, old: nil, subresource: nil)
-            + (self.customResource(kind)?.causes(object, old: nil) ?? [])
+        let causes = Validation.causes(self.judged(kind), object, old: nil, subresource: nil)
         guard causes.isEmpty else { throw .invalid(kind, name, causes) }
         try Self.checkAdmitted(kind, object, name)
-        self.warnings += Advice.about(object, kind)
         guard self.store.objects[target.key(name)] == nil else { throw .alreadyExists(kind, name) }
-        self.allocate(kind, &object)
         ObjectForm.normalise(kind, &object)
         self.noteOwnership(target, old: nil, sent: read, &object)
         if target.isDryRun { return object }
@@ -218,7 +213,8 @@ extension FakeAPIServer {
             }
             return new
         case "application/strategic-merge-patch+json":
-            guard let type = BuiltInType.of(kind) else { fallthrough }
+            if kind.isCustom { fallthrough }
+            guard let type = BuiltInType.of(kind) else { throw .notCopied("strategic patches of \(kind.plural)") }
             let patch = try Self.object(request)
             do throws(PatchFailure) { return try StrategicMergePatch.apply(patch, to: old, type) } catch {
                 throw error.isMalformed ? .badRequest(error.message) : .failed(error.message)
@@ -250,7 +246,7 @@ extension FakeAPIServer {
         }
         var new = read
         for field in ["namespace", "resourceVersion"] { new[path: ["metadata", field]] = old["metadata"]?[field] }
-        if target.subresource == nil { try self.admitUpdate(kind, &new, old: old) }
+        if kind == .pods, target.subresource == nil { Self.admitUpdate(of: &new, old: old) }
         ResourceStrategy.prepareUpdate(
             kind, &new, old: old, subresource: target.subresource, servesPodGroups: self.servesPodGroups)
         ObjectForm.normalise(kind, &new)
@@ -261,11 +257,8 @@ extension FakeAPIServer {
             self.noteOwnership(target, old: old, sent: read, &new)
         }
         guard ObjectForm.canonical(new) != ObjectForm.canonical(old) else { return old }
-        let causes =
-            Validation.causes(self.judged(kind), new, old: old, subresource: target.subresource)
-            + (self.customResource(kind)?.causes(new, old: old) ?? [])
+        let causes = Validation.causes(self.judged(kind), new, old: old, subresource: target.subresource)
         guard causes.isEmpty else { throw .invalid(kind, name, causes) }
-        if target.subresource == nil { self.warnings += Advice.about(new, kind, old: old) }
         if target.isDryRun { return new }
         let metadata = old["metadata"] ?? [:]
         let isOver =
@@ -275,13 +268,7 @@ extension FakeAPIServer {
             return new
         }
         let written = self.store.write(new, at: target.key(name)) ?? .null
-        if kind == .definitions {
-            if Self.isEstablished(written) {
-                self.serve(written)
-            } else {
-                self.establish(written, at: target.key(name))
-            }
-        }
+        if kind == .definitions { self.serve(written) }
         return written
     }
 

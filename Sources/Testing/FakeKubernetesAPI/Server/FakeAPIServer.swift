@@ -23,8 +23,6 @@ public struct FakeAPIServer: Sendable {
     var appliedFields: Set<FieldPath>?
     /// Warnings to return in the `Warning` headers of the current response.
     var warnings: [String] = []
-    /// The encoding of the current response.
-    var answerEncoding = MediaNegotiation.Encoding.json
     /// Kinds from CustomResourceDefinitions, by `apiVersion/plural`.
     var customResources: [String: CustomResource] = [:]
     private let clock: @Sendable () -> Int64
@@ -96,9 +94,9 @@ public struct FakeAPIServer: Sendable {
         do throws(APIFailure) {
             let user = try self.user(of: request)
             try self.authorize(user, AccessRequest(request))
+            try Self.checkMediaTypes(request)
             if let answer = try self.review(request, by: user) { return answer }
             if let answer = try self.discovery(request) { return answer }
-            if let answer = try self.bindByCollection(request) { return answer }
             let target = try RequestTarget(request.target, kinds: self.kinds)
             self.writer = Self.manager(request, target)
             self.appliedFields = nil
@@ -110,15 +108,17 @@ public struct FakeAPIServer: Sendable {
         }
     }
 
-    /// Handles `POST …/bindings`, whose body contains the pod's name.
-    private mutating func bindByCollection(_ request: HTTPRequest) throws(APIFailure) -> Reply? {
-        let (parts, _) = RequestTarget.split(request.target)
-        guard parts.count == 5, parts[0] == "api", parts[4] == "bindings" else { return nil }
-        guard request.method == "POST" else { throw .methodNotAllowed }
-        let name = try Self.object(request)["metadata"]?["name"]?.string ?? ""
-        let target = try RequestTarget("/api/v1/namespaces/\(parts[3])/pods/\(name)/binding", kinds: self.kinds)
-        return .answer(
-            status: 201, body: try self.bind(target, name, self.readAction("v1.Binding", target, name, request)))
+    /// Refuses a request that sends or wants anything but whole objects in JSON. A patch has its own media types.
+    private static func checkMediaTypes(_ request: HTTPRequest) throws(APIFailure) {
+        let accepted: [Substring] = (request.headers["Accept"] ?? "").filter { $0 != " " }.split(separator: ",")
+        let acceptsJSON: Bool = accepted.contains {
+            ($0.hasPrefix("application/json") || $0.hasPrefix("*/*")) && !$0.contains(";as=")
+        }
+        guard accepted.isEmpty || acceptsJSON else { throw .notCopied("responses other than whole objects in JSON") }
+        guard ["POST", "PUT", "DELETE"].contains(request.method), !request.body.isEmpty,
+            let type = request.headers["Content-Type"], !type.isEmpty, !type.hasPrefix("application/json")
+        else { return }
+        throw APIFailure(code: 415, reason: "UnsupportedMediaType", message: "the body must be application/json")
     }
 
     static func object(_ request: HTTPRequest) throws(APIFailure) -> JSONTree {
@@ -126,15 +126,7 @@ public struct FakeAPIServer: Sendable {
             throw .init(
                 code: 413, reason: "RequestEntityTooLarge", message: "Request entity too large: limit is 3145728")
         }
-        if request.headers["Content-Type"]?.hasPrefix(KubernetesProtobuf.mediaType) ?? false {
-            guard let object = KubernetesProtobuf.decoded(request.body) else {
-                throw .notCopied("bodies in protobuf of this kind")
-            }
-            return object
-        }
-        let isYAML = request.headers["Content-Type"]?.hasPrefix("application/yaml") ?? false
-        let json = JSONTree(parsing: String(decoding: request.body, as: UTF8.self))
-        switch isYAML ? json ?? JSONTree(yaml: request.body) : json {
+        switch JSONTree(parsing: String(decoding: request.body, as: UTF8.self)) {
         case .object(let members)?: return .object(members)
         case .null?: return [:]
         default: throw .badRequest("the body is not a JSON object")

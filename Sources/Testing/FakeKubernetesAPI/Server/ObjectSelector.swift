@@ -165,7 +165,7 @@ struct ObjectSelector: Sendable {
         let key = kind == .pods && written == "spec.host" ? "spec.nodeName" : written
         let known =
             ["metadata.name"] + (kind.isNamespaced ? ["metadata.namespace"] : [])
-            + (Self.fields[kind.builtInKind] ?? kind.selectableFields)
+            + (Self.fields[kind.builtInKind] ?? [])
         guard known.contains(key) else { throw .badRequest("field label not supported: \(key)") }
         let isFlag = key == "spec.unschedulable" || key == "spec.hostNetwork"
         // A missing count means zero.

@@ -25,24 +25,16 @@ struct RequestTarget: Sendable {
         let group = root == "api" ? "" : parts[0]
         let version = parts[prefixCount - 1]
         parts.removeFirst(prefixCount)
-        let isOldWatch = parts.count > 1 && parts[0] == "watch"
-        if isOldWatch { parts.removeFirst() }
         if parts.count > 2, parts[0] == "namespaces", !["status", "finalize"].contains(parts[2]) {
             self.namespace = parts[1]
             parts.removeFirst(2)
         }
         guard let kind = kinds.first(where: { $0.isServed(as: parts[0], group, version) })
         else {
-            if ResourceKind.uncopied.contains(where: { $0.isServed(as: parts[0], group, version) }) {
-                throw .notCopied("resource \(parts[0]) of \(group.isEmpty ? "" : "\(group)/")\(version)")
-            }
-            let isOwn =
-                (kinds + ResourceKind.uncopied).contains { $0.group == group && !$0.isCustom }
-                || DiscoveryResource.transientGroups.contains(group)
+            let isOwn = kinds.contains { $0.group == group && !$0.isCustom }
             throw isOwn ? .resourceNotFound : .pageNotFound
         }
-        let isInside = parts.count > 3 && parts[2] == "proxy"
-        guard parts.count <= 3 || isInside, self.namespace == nil || kind.isNamespaced else {
+        guard parts.count <= 3, self.namespace == nil || kind.isNamespaced else {
             throw kind.isCustom ? .pageNotFound : .resourceNotFound
         }
         self.kind = kind
@@ -52,16 +44,6 @@ struct RequestTarget: Sendable {
             throw kind.isCustom ? .pageNotFound : .resourceNotFound
         }
         if self.name?.contains("/") ?? false { throw .resourceNotFound }
-        if isOldWatch { self.watchNamed() }
-    }
-
-    /// Handles the old form of a watch, with `/watch/` before the resource. It watches all objects or the named one.
-    private mutating func watchNamed() {
-        self.options["watch"] = "true"
-        guard let name else { return }
-        let selectors = [self.options["fieldSelector"] ?? "", "metadata.name=\(name)"]
-        self.options["fieldSelector"] = selectors.filter { !$0.isEmpty }.joined(separator: ",")
-        self.name = nil
     }
 
     /// Whether the request must be processed without storing the result.

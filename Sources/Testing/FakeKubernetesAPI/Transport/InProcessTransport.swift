@@ -109,7 +109,7 @@ public final class InProcessTransport: HTTPTransport {
             state.unread[id] = state.server.events(for: &watch).reversed()
             state.watches[id] = watch
         }
-        if let event = state.unread[id]?.popLast() { return .chunk(watch.written(event)) }
+        if let event = state.unread[id]?.popLast() { return .chunk(Array((event.text + "\n").utf8)) }
         return watch.isEnded ? .end : .wait
     }
 

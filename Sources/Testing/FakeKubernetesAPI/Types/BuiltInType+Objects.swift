@@ -88,7 +88,7 @@ extension BuiltInType.Shape {
             isRead = true
         case (.integer32, .integer(let number)): isRead = Int32(exactly: number) != nil
         case (.quantity, _): isRead = CanonicalQuantity.text(value) != nil
-        case (.bytes, .string(let text)): isRead = Base64.bytes(text) != nil
+        case (.bytes, .string(let text)): isRead = Self.isBase64(text)
         case (.time, .string(let text)): isRead = ObjectTime.seconds(text) != nil
         case (.microTime, .string(let text)): isRead = ObjectTime.microseconds(text) != nil
         case (.list(let element, _), .array(let elements)):
@@ -99,6 +99,11 @@ extension BuiltInType.Shape {
         default: isRead = false
         }
         return isRead ? nil : BuiltInType.Mismatch(path: path, expected: self.typeName)
+    }
+
+    private static func isBase64(_ text: String) -> Bool {
+        let digits = text.utf8.prefix { NameRule.isAlphanumeric($0) || "+/".utf8.contains($0) }
+        return text.utf8.count % 4 == 0 && ["", "=", "=="].contains(text[digits.endIndex...])
     }
 
     private var typeName: String {

@@ -2,7 +2,8 @@
 ///
 /// The server decodes each object into its type and encodes it again from that type. This removes unknown fields,
 /// rejects values of the wrong type with a 400 response, and adds or removes empty fields. The types also determine how
-/// lists are merged, how fields are owned, the protobuf format and the OpenAPI documents.
+/// lists are merged and how fields are owned. Only the kinds that Berth writes, or whose defaults it relies on, have a
+/// type. Others are stored as they are sent.
 ///
 /// The types are defined in tables. `[v1]` starts the types of an API version. Each further line contains a type and
 /// its fields, each with its own type: `s` is a string, `b` a boolean, `i` and `l` an integer of 32 and 64 bits, `q` a
@@ -13,8 +14,7 @@
 /// - `/`: a list without a fixed order. Its elements are identified by the fields that follow, or by their value;
 /// - `+`: a list that a strategic merge patch merges, by the field that follows, or by the first field after `/`;
 /// - `~`: a map that is owned as a whole. After the name of a type, the suffix applies to the whole type;
-/// - `!`: written even if empty; `?`: a structure that is left out if empty;
-/// - `#`: the field's number in protobuf, if it is not the next one. 0 for a field that protobuf does not contain.
+/// - `!`: written even if empty; `?`: a structure that is left out if empty.
 ///
 /// `^` marks a nested type whose fields JSON shows as fields of the outer type.
 final class BuiltInType: Sendable {
@@ -38,10 +38,6 @@ final class BuiltInType: Sendable {
         let isPointer: Bool
         let isAlwaysWritten: Bool
         let isLeftOutIfZero: Bool
-        /// The number in protobuf. Nil if protobuf does not contain the field.
-        let number: UInt64?
-        /// For a field that JSON inlines: the field numbers of the protobuf messages that contain it, outermost first.
-        var holders: [UInt64] = []
     }
 
     /// The API version and name, such as `apps/v1.Deployment`.
@@ -62,20 +58,19 @@ final class BuiltInType: Sendable {
 
     func field(_ name: String) -> Field? { self.positions[name].map { self.fields[$0] } }
 
-    /// The type of a kind. Nil for custom kinds.
+    /// The type of a kind. Nil for custom kinds, and for built-in kinds that are stored as they are sent.
     static func of(_ kind: ResourceKind) -> BuiltInType? {
         kind.isCustom ? nil : Self.all["\(kind.apiVersion).\(kind.kind)"]
     }
 
     /// By name.
     static let all: [String: BuiltInType] = {
-        var reader = TableReader([BuiltInType.coreTable, BuiltInType.workloadsTable, BuiltInType.clusterTable])
+        var reader = TableReader([BuiltInType.coreTable, BuiltInType.groupsTable])
         return reader.types()
     }()
 
     /// The type of `metadata`, also for custom kinds.
     static let metadata = BuiltInType.common("ObjectMeta")
-    static let listMetadata = BuiltInType.common("ListMeta")
     static let deleteOptions = BuiltInType.common("DeleteOptions")
 
     private static func common(_ name: String) -> BuiltInType {
@@ -115,21 +110,9 @@ final class BuiltInType: Sendable {
             if let made = self.made[name] { return made }
             guard let words = self.lines[name] ?? self.lines["\(name)~"] else { return nil }
             let version = String(name.prefix(through: name.lastIndex(of: ".") ?? name.startIndex).dropLast())
-            var fields: [Field] = []
-            var number: UInt64 = 0
-            for word in words {
-                let halves = word.split(separator: "#")
-                number = halves.count == 2 ? UInt64(halves[1]) ?? 0 : number + 1
-                if word.hasPrefix("^") {
-                    let holder = number
-                    fields += (self.type(String(halves[0].dropFirst()), in: version)?.fields ?? []).map { field in
-                        var field = field
-                        field.holders.insert(holder, at: 0)
-                        return field
-                    }
-                } else {
-                    fields.append(self.field(halves[0], number, in: version))
-                }
+            let fields: [Field] = words.flatMap { word in
+                word.hasPrefix("^")
+                    ? self.type(String(word.dropFirst()), in: version)?.fields ?? [] : [self.field(word, in: version)]
             }
             let made = BuiltInType(name, fields, isAtomic: self.lines[name] == nil)
             self.made[name] = made
@@ -144,7 +127,7 @@ final class BuiltInType: Sendable {
             return nil
         }
 
-        private mutating func field(_ word: Substring, _ number: UInt64, in version: String) -> Field {
+        private mutating func field(_ word: Substring, in version: String) -> Field {
             let colon = word.firstIndex(of: ":") ?? word.startIndex
             var text = word[word.index(after: colon)...]
             func drop(_ mark: Character) -> Bool {
@@ -156,8 +139,7 @@ final class BuiltInType: Sendable {
             let isPointer = text.first == "*"
             return Field(
                 name: String(word[..<colon]), shape: self.shape(isPointer ? text.dropFirst() : text, in: version),
-                isPointer: isPointer, isAlwaysWritten: isAlwaysWritten, isLeftOutIfZero: isLeftOutIfZero,
-                number: number == 0 ? nil : number)
+                isPointer: isPointer, isAlwaysWritten: isAlwaysWritten, isLeftOutIfZero: isLeftOutIfZero)
         }
 
         private mutating func shape(_ text: Substring, in version: String) -> Shape {

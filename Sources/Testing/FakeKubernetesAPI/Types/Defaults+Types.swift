@@ -5,26 +5,15 @@ extension Defaults {
     static func complete(_ type: String, _ object: inout JSONTree) {
         switch type {
         case "v1.Pod": self.completePod(&object)
-        case "v1.Container", "v1.EphemeralContainer":
+        case "v1.Container":
             self.setDefault(&object, ["imagePullPolicy"], self.pullPolicy(of: object["image"]))
-        case "v1.Volume": self.completeVolume(&object)
+        case "v1.Volume": if object.members.count == 1 { object["emptyDir"] = [:] }
         case "v1.PodSpec":
             if let seconds = object["terminationGracePeriodSeconds"]?.integer, seconds < 0 {
                 object["terminationGracePeriodSeconds"] = 1
             }
             let account = object["serviceAccountName"] ?? object["serviceAccount"]
             for field in ["serviceAccountName", "serviceAccount"] { object[field] = account }
-        case "v1.Service": self.completeService(&object)
-        case "v1.ReplicationController":
-            let labels = object[path: ["spec", "template", "metadata", "labels"]]
-            self.setDefault(&object, ["spec", "selector"], labels ?? .null)
-            self.setDefault(&object, ["metadata", "labels"], labels ?? .null)
-        case "v1.Secret":
-            // `stringData` is write-only. Its values are stored in `data`.
-            for member in object["stringData"]?.members ?? [] {
-                object[path: ["data", member.key]] = .string(Base64.text(Array((member.value.string ?? "").utf8)))
-            }
-            object["stringData"] = nil
         case "v1.PodStatus": self.mirror(&object, "podIP", "podIPs", by: "ip")
         case "v1.NodeSpec": self.mirror(&object, "podCIDR", "podCIDRs")
         case "v1.NodeStatus": self.setDefault(&object, ["allocatable"], object["capacity"] ?? .null)
@@ -32,14 +21,14 @@ extension Defaults {
             if let name = object["metadata"]?["name"] {
                 object[path: ["metadata", "labels", "kubernetes.io/metadata.name"]] = name
             }
-        case "v1.LimitRangeItem" where object["type"] == "Container": self.completeLimits(&object)
-        case "rbac.authorization.k8s.io/v1.Subject" where ["User", "Group"].contains(object["kind"]):
-            self.setDefault(&object, ["apiGroup"], "rbac.authorization.k8s.io")
-        case "networking.k8s.io/v1.NetworkPolicySpec" where object["policyTypes"] == nil:
-            object["policyTypes"] = object["egress"] == nil ? ["Ingress"] : ["Ingress", "Egress"]
         case "resource.k8s.io/v1.ExactDeviceRequest", "resource.k8s.io/v1.DeviceSubRequest":
             if object["allocationMode"] == "ExactCount" { self.setDefault(&object, ["count"], 1) }
-        default: self.completeWorkload(type, &object)
+        case "apps/v1.DeploymentStrategy" where ["RollingUpdate", nil].contains(object["type"]):
+            self.setDefault(&object, ["rollingUpdate", "maxUnavailable"], "25%")
+            self.setDefault(&object, ["rollingUpdate", "maxSurge"], "25%")
+        case "batch/v1.Job": self.completeJob(&object)
+        case "scheduling.k8s.io/v1alpha2.PodGroup": self.setPodGroup(&object)
+        default: return
         }
     }
 
@@ -100,67 +89,7 @@ extension Defaults {
         return tag == nil || tag == "latest" ? "Always" : "IfNotPresent"
     }
 
-    private static func completeVolume(_ volume: inout JSONTree) {
-        if volume.members.count == 1 { volume["emptyDir"] = [:] }
-        if let image = volume[path: ["image", "reference"]] {
-            self.setDefault(&volume, ["image", "pullPolicy"], self.pullPolicy(of: image))
-        }
-    }
-
-    // MARK: Other kinds
-
-    private static func completeService(_ service: inout JSONTree) {
-        // `spec.type` may still be missing, because the defaults of `ServiceSpec` are set after this function.
-        let type = service[path: ["spec", "type"]]?.string ?? "ClusterIP"
-        self.eachElement(&service, ["spec", "ports"]) { port in
-            if [nil, 0, ""].contains(port["targetPort"]) { port["targetPort"] = port["port"] }
-        }
-        if service[path: ["spec", "sessionAffinity"]] == "ClientIP" {
-            self.setDefault(&service, ["spec", "sessionAffinityConfig", "clientIP", "timeoutSeconds"], 10_800)
-        } else {
-            service[path: ["spec", "sessionAffinityConfig"]] = nil
-        }
-        if type != "ExternalName" { self.setDefault(&service, ["spec", "internalTrafficPolicy"], "Cluster") }
-        let isExternal = service[path: ["spec", "externalIPs"]] != nil && type == "ClusterIP"
-        if type == "NodePort" || type == "LoadBalancer" || isExternal {
-            self.setDefault(&service, ["spec", "externalTrafficPolicy"], "Cluster")
-        }
-        if type == "LoadBalancer" {
-            self.setDefault(&service, ["spec", "allocateLoadBalancerNodePorts"], .boolean(true))
-            self.eachElement(&service, ["status", "loadBalancer", "ingress"]) { ingress in
-                if ingress["ip"] != nil { self.setDefault(&ingress, ["ipMode"], "VIP") }
-            }
-        }
-    }
-
-    private static func completeLimits(_ limits: inout JSONTree) {
-        for (field, source) in [("default", "max"), ("defaultRequest", "default"), ("defaultRequest", "min")] {
-            for amount in limits[source]?.members ?? [] { self.setDefault(&limits, [field, amount.key], amount.value) }
-        }
-    }
-
-    private static func completeWorkload(_ type: String, _ object: inout JSONTree) {
-        let isRolling = ["RollingUpdate", nil].contains(object["type"])
-        switch type {
-        case "apps/v1.DeploymentStrategy" where isRolling:
-            self.setDefault(&object, ["rollingUpdate", "maxUnavailable"], "25%")
-            self.setDefault(&object, ["rollingUpdate", "maxSurge"], "25%")
-        case "apps/v1.DaemonSetUpdateStrategy" where isRolling:
-            self.setDefault(&object, ["rollingUpdate", "maxUnavailable"], 1)
-            self.setDefault(&object, ["rollingUpdate", "maxSurge"], 0)
-        case "apps/v1.StatefulSetSpec" where object[path: ["updateStrategy", "type"]] == nil:
-            object[path: ["updateStrategy", "type"]] = "RollingUpdate"
-            self.setDefault(&object, ["updateStrategy", "rollingUpdate"], [:])
-        case "apps/v1.RollingUpdateStatefulSetStrategy": self.setDefault(&object, ["partition"], 0)
-        case "batch/v1.Job": self.completeJob(&object)
-        case "apps/v1.DaemonSet":
-            self.setDefault(&object, ["metadata", "annotations", "deprecated.daemonset.template.generation"], "0")
-        case "scheduling.k8s.io/v1alpha2.PodGroup": self.setPodGroup(&object)
-        case "scheduling.k8s.io/v1alpha2.Workload": self.setWorkload(&object)
-        case "autoscaling/v2.HorizontalPodAutoscalerSpec": self.completeAutoscaler(&object)
-        default: return
-        }
-    }
+    // MARK: Workloads
 
     private static func completeJob(_ job: inout JSONTree) {
         let spec = job["spec"] ?? [:]
@@ -174,24 +103,5 @@ extension Defaults {
         if let labels = spec[path: ["template", "metadata", "labels"]] {
             self.setDefault(&job, ["metadata", "labels"], labels)
         }
-    }
-
-    private static func completeAutoscaler(_ spec: inout JSONTree) {
-        self.setDefault(
-            &spec, ["metrics"],
-            [
-                [
-                    "type": "Resource",
-                    "resource": ["name": "cpu", "target": ["type": "Utilization", "averageUtilization": 80]],
-                ]
-            ])
-        guard spec["behavior"] != nil else { return }
-        let doubling: JSONTree = ["type": "Percent", "value": 100, "periodSeconds": 15]
-        let byFour: JSONTree = ["type": "Pods", "value": 4, "periodSeconds": 15]
-        for (direction, policies) in [("scaleUp", [byFour, doubling]), ("scaleDown", [doubling])] {
-            self.setDefault(&spec, ["behavior", direction, "selectPolicy"], "Max")
-            self.setDefault(&spec, ["behavior", direction, "policies"], .array(policies))
-        }
-        self.setDefault(&spec, ["behavior", "scaleUp", "stabilizationWindowSeconds"], 0)
     }
 }

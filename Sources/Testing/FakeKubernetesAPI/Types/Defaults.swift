@@ -5,69 +5,28 @@ import KubernetesAPI
 enum Defaults {
     /// The defaults of missing fields, by type. A type may have several lines.
     private static let table = """
-        v1.AzureDiskVolumeSource cachingMode=ReadWrite fsType=ext4 kind=Shared readOnly=false
         v1.ConfigMapVolumeSource defaultMode=420
         v1.Container terminationMessagePath=/dev/termination-log terminationMessagePolicy=File
         v1.ContainerPort protocol=TCP
         v1.DownwardAPIVolumeSource defaultMode=420
-        v1.EndpointPort protocol=TCP
-        v1.EphemeralContainer terminationMessagePath=/dev/termination-log terminationMessagePolicy=File
         v1.GRPCAction service=
         v1.HTTPGetAction path=/ scheme=HTTP
         v1.HostPathVolumeSource type=
-        v1.ISCSIPersistentVolumeSource iscsiInterface=default
-        v1.ISCSIVolumeSource iscsiInterface=default
         v1.NamespaceStatus phase=Active
         v1.ObjectFieldSelector apiVersion=v1
-        v1.PersistentVolumeClaimSpec volumeMode=Filesystem
-        v1.PersistentVolumeSpec persistentVolumeReclaimPolicy=Retain volumeMode=Filesystem
         v1.PodSpec dnsPolicy=ClusterFirst restartPolicy=Always securityContext={} terminationGracePeriodSeconds=30
         v1.PodSpec schedulerName=default-scheduler
         v1.Probe timeoutSeconds=1 periodSeconds=10 successThreshold=1 failureThreshold=3
         v1.ProjectedVolumeSource defaultMode=420
-        v1.RBDPersistentVolumeSource keyring=/etc/ceph/keyring pool=rbd user=admin
-        v1.RBDVolumeSource keyring=/etc/ceph/keyring pool=rbd user=admin
-        v1.ReplicationControllerSpec replicas=1
-        v1.ScaleIOPersistentVolumeSource fsType=xfs storageMode=ThinProvisioned
-        v1.ScaleIOVolumeSource fsType=xfs storageMode=ThinProvisioned
-        v1.Secret type=Opaque
         v1.SecretVolumeSource defaultMode=420
         v1.ServiceAccountTokenProjection expirationSeconds=3600
-        v1.ServicePort protocol=TCP
-        v1.ServiceSpec sessionAffinity=None type=ClusterIP
-        apps/v1.DaemonSetSpec revisionHistoryLimit=10
-        apps/v1.DaemonSetUpdateStrategy type=RollingUpdate
         apps/v1.DeploymentSpec replicas=1 revisionHistoryLimit=10 progressDeadlineSeconds=600
         apps/v1.DeploymentStrategy type=RollingUpdate
-        apps/v1.ReplicaSetSpec replicas=1
-        apps/v1.StatefulSetPersistentVolumeClaimRetentionPolicy whenDeleted=Retain whenScaled=Retain
-        apps/v1.StatefulSetSpec replicas=1 revisionHistoryLimit=10 podManagementPolicy=OrderedReady
-        apps/v1.StatefulSetSpec persistentVolumeClaimRetentionPolicy={}
-        autoscaling/v1.HorizontalPodAutoscalerSpec minReplicas=1
-        autoscaling/v2.HorizontalPodAutoscalerSpec minReplicas=1
-        batch/v1.CronJobSpec concurrencyPolicy=Allow suspend=false successfulJobsHistoryLimit=3 failedJobsHistoryLimit=1
-        batch/v1.PodFailurePolicyOnPodConditionsPattern status=True
-        discovery.k8s.io/v1.EndpointPort name= protocol=TCP
-        networking.k8s.io/v1.IngressClassParametersReference scope=Cluster
-        networking.k8s.io/v1.NetworkPolicyPort protocol=TCP
         rbac.authorization.k8s.io/v1.RoleRef apiGroup=rbac.authorization.k8s.io
         resource.k8s.io/v1.DeviceSubRequest allocationMode=ExactCount
         resource.k8s.io/v1.DeviceToleration operator=Equal
         resource.k8s.io/v1.ExactDeviceRequest allocationMode=ExactCount
         scheduling.k8s.io/v1.PriorityClass preemptionPolicy=PreemptLowerPriority
-        storage.k8s.io/v1.CSIDriverSpec attachRequired=true podInfoOnMount=false requiresRepublish=false
-        storage.k8s.io/v1.CSIDriverSpec fsGroupPolicy=ReadWriteOnceWithFSType storageCapacity=false seLinuxMount=false
-        storage.k8s.io/v1.CSIDriverSpec volumeLifecycleModes=["Persistent"]
-        storage.k8s.io/v1.StorageClass reclaimPolicy=Delete volumeBindingMode=Immediate
-        admissionregistration.k8s.io/v1.MatchResources matchPolicy=Equivalent namespaceSelector={} objectSelector={}
-        admissionregistration.k8s.io/v1.MutatingAdmissionPolicySpec failurePolicy=Fail
-        admissionregistration.k8s.io/v1.MutatingWebhook failurePolicy=Fail matchPolicy=Equivalent namespaceSelector={}
-        admissionregistration.k8s.io/v1.MutatingWebhook objectSelector={} timeoutSeconds=10 reinvocationPolicy=Never
-        admissionregistration.k8s.io/v1.RuleWithOperations scope=*
-        admissionregistration.k8s.io/v1.ServiceReference port=443
-        admissionregistration.k8s.io/v1.ValidatingAdmissionPolicySpec failurePolicy=Fail
-        admissionregistration.k8s.io/v1.ValidatingWebhook failurePolicy=Fail matchPolicy=Equivalent
-        admissionregistration.k8s.io/v1.ValidatingWebhook namespaceSelector={} objectSelector={} timeoutSeconds=10
         """
 
     private static let values: [String: [JSONTree.Member]] = {

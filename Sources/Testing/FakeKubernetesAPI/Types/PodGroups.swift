@@ -25,12 +25,6 @@ extension Defaults {
         // Other modes need a separate feature gate.
         group[path: ["spec", "disruptionMode"]] = "Pod"
     }
-
-    static func setWorkload(_ workload: inout JSONTree) {
-        self.eachElement(&workload, ["spec", "podGroupTemplates"]) { template in
-            self.setDefault(&template, ["schedulingConstraints"], .null)
-        }
-    }
 }
 
 extension Validation {
@@ -41,33 +35,6 @@ extension Validation {
             return fixed.flatMap { self.isFixed(group, old, ["spec", $0]) }
         }
         return self.policy(spec, "spec") + self.constraints(spec, "spec")
-    }
-
-    static func workload(_ workload: JSONTree, from old: JSONTree?) -> [Cause] {
-        if let old { return self.isFixed(workload, old, ["spec"]) }
-        let templates = workload[path: ["spec", "podGroupTemplates"]]?.elements ?? []
-        let path = "spec.podGroupTemplates"
-        if templates.isEmpty { return [.required(path, "must have at least one item")] }
-        if templates.count > 8 {
-            return [
-                .init(
-                    field: path, reason: "FieldValueTooMany",
-                    message: "Too many: \(templates.count): must have at most 8 items")
-            ]
-        }
-        var names: Set<String> = []
-        return templates.enumerated().flatMap { index, template -> [Cause] in
-            let name = template["name"]?.string ?? ""
-            var causes = self.policy(template, "\(path)[\(index)]") + self.constraints(template, "\(path)[\(index)]")
-            if name.isEmpty {
-                causes.append(.required("\(path)[\(index)].name", ""))
-            } else if !names.insert(name).inserted {
-                causes.append(.duplicate("\(path)[\(index)]", template.text))
-            } else if !NameRule.label.allows(name) {
-                causes.append(.invalid("\(path)[\(index)].name", "\"\(name)\": a lowercase RFC 1123 label is expected"))
-            }
-            return causes
-        }
     }
 
     private static func policy(_ holder: JSONTree, _ path: String) -> [Cause] {
@@ -104,9 +71,7 @@ extension Validation {
                 : .invalid("\(field)[\(index)].key", "\"\(key)\": name part must consist of alphanumeric characters")
         }
     }
-}
 
-extension Validation {
     /// Checks the name of the pod's group. The group need not exist.
     static func group(_ spec: JSONTree) -> [Cause] {
         guard let group = spec["schedulingGroup"], group != .null else { return [] }

@@ -1,6 +1,6 @@
-/// The kinds that kube-apiserver v1.36 serves by default.
+/// The built-in kinds, in their versions of kube-apiserver v1.36.
 extension ResourceKind {
-    /// Kinds that this server stores and validates.
+    /// Kinds that this server stores.
     static let all: [ResourceKind] =
         [
             .namespaces, .nodes, .pods, .serviceAccounts, .events, .coreEvents,
@@ -80,17 +80,4 @@ extension ResourceKind {
     private static func admission(_ plural: String, _ kind: String, _ traits: Traits = .plain) -> ResourceKind {
         ResourceKind("admissionregistration.k8s.io", "v1", plural, kind, namespaced: false, traits)
     }
-
-    /// Kinds that appear in discovery but are not served. An empty list would be wrong for them: either a new cluster
-    /// has such objects, or the kind is another version of a supported kind.
-    static let uncopied: [ResourceKind] = [
-        .init("", "v1", "componentstatuses", "ComponentStatus", namespaced: false, .plain),
-        .init("apiregistration.k8s.io", "v1", "apiservices", "APIService", namespaced: false, .status),
-        .init("autoscaling", "v1", "horizontalpodautoscalers", "HorizontalPodAutoscaler", namespaced: true, .status),
-        .init("networking.k8s.io", "v1", "ipaddresses", "IPAddress", namespaced: false, .plain),
-        .init("networking.k8s.io", "v1", "servicecidrs", "ServiceCIDR", namespaced: false, .status),
-        .init(
-            "flowcontrol.apiserver.k8s.io", "v1", "prioritylevelconfigurations", "PriorityLevelConfiguration",
-            namespaced: false, .status),
-    ]
 }

@@ -14,11 +14,8 @@ struct ResourceKind: Sendable, Hashable {
     let hasGeneration: Bool
     /// Whether the resource has a scale subresource.
     let isScalable: Bool
-    /// Whether the kind comes from a CustomResourceDefinition, so that a schema validates its objects.
+    /// Whether the kind comes from a CustomResourceDefinition, and not from Kubernetes itself.
     let isCustom: Bool
-    /// The `selectableFields` of a custom kind, which field selectors can use besides name and namespace.
-    /// `ObjectSelector` lists those of built-in kinds.
-    var selectableFields: [String] = []
 
     /// Ignores the version of a custom kind, because all its versions serve the same objects.
     static func == (lhs: Self, rhs: Self) -> Bool {
@@ -49,19 +46,9 @@ struct ResourceKind: Sendable, Hashable {
     /// The supported subresources.
     var subresources: [String] {
         (self.hasStatus ? ["status"] : []) + (self.isScalable ? ["scale"] : [])
-            + (self.builtInKind == "Pod" ? ["binding", "eviction", "ephemeralcontainers", "resize"] : [])
+            + (self.builtInKind == "Pod" ? ["binding", "eviction"] : [])
             + (self.builtInKind == "Namespace" ? ["finalize"] : [])
             + (self.builtInKind == "ServiceAccount" ? ["token"] : [])
-    }
-
-    /// Further subresources that only a real server supports.
-    var uncopiedSubresources: [String] {
-        switch self.builtInKind {
-        case "Pod": ["log", "exec", "attach", "portforward", "proxy"]
-        case "Node", "Service": ["proxy"]
-        case "CertificateSigningRequest": ["approval"]
-        default: []
-        }
     }
 
     /// Whether the response to a deletion is the object, and not just a success status.

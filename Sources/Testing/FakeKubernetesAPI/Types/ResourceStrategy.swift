@@ -32,16 +32,6 @@ enum ResourceStrategy {
             let protection = JSONTree.string("kubernetes.io/\(isClaim ? "pvc" : "pv")-protection")
             let others = FakeAPIServer.finalizers(object).filter { $0 != protection }
             object[path: ["metadata", "finalizers"]] = .array(others + [protection])
-        case "StatefulSet":
-            object["status"] = nil
-            Defaults.eachElement(&object, ["spec", "volumeClaimTemplates"]) { claim in
-                claim["kind"] = "PersistentVolumeClaim"
-                claim["apiVersion"] = "v1"
-                claim["status"] = ["phase": "Pending"]
-            }
-        case "DaemonSet":
-            object["status"] = nil
-            self.countTemplate(&object, 1)
         case "Job":
             object["status"] = nil
             self.selectPods(of: &object)
@@ -66,23 +56,8 @@ enum ResourceStrategy {
         if object["metadata"]?["uid"] ?? "" == "" { object[path: ["metadata", "uid"]] = old["metadata"]?["uid"] }
         self.dropGated(kind, &object, servesPodGroups)
         if subresource == "status" { return self.prepareStatus(kind, &object, old) }
-        if kind == .pods, let subresource { self.preparePart(of: &object, subresource, old) }
         if kind.hasStatus { object["status"] = old["status"] }
-        switch kind.builtInKind {
-        case "Namespace" where subresource != "finalize": object["spec"] = old["spec"]
-        case "Secret" where object["type"] ?? "" == "": object["type"] = old["type"]
-        case "DaemonSet":
-            let count = old["metadata"]?["annotations"]?[self.templateGeneration]?.string.flatMap { Int64($0) } ?? 1
-            let path = ["spec", "template"]
-            self.countTemplate(&object, Validation.isSame(object[path: path], old[path: path]) ? count : count + 1)
-        case "CustomResourceDefinition":
-            let stored = object["spec"]?["versions"]?.elements.first { $0["storage"] == .boolean(true) }?["name"]
-            let known = object["status"]?["storedVersions"]?.elements ?? []
-            if let stored, !known.contains(stored) {
-                object[path: ["status", "storedVersions"]] = .array(known + [stored])
-            }
-        default: break
-        }
+        if kind == .namespaces, subresource != "finalize" { object["spec"] = old["spec"] }
         let isCounted =
             !Validation.isSame(object["spec"], old["spec"])
             // For Deployments, changes to annotations count too.
@@ -93,31 +68,6 @@ enum ResourceStrategy {
             let generation = old["metadata"]?["generation"]?.integer ?? 0
             object[path: ["metadata", "generation"]] = .integer(generation + 1)
         }
-    }
-
-    /// Resets everything that `resize` or `ephemeralcontainers` may not change.
-    private static func preparePart(of pod: inout JSONTree, _ subresource: String, _ old: JSONTree) {
-        let sent = pod["spec"] ?? [:]
-        for field in ["labels", "annotations", "finalizers", "ownerReferences"] {
-            pod[path: ["metadata", field]] = old["metadata"]?[field]
-        }
-        guard subresource == "resize" else {
-            pod["spec"] = old["spec"]
-            return pod[path: ["spec", "ephemeralContainers"]] = sent["ephemeralContainers"]
-        }
-        var spec = old["spec"] ?? [:]
-        for list in ["containers", "initContainers"] {
-            let (before, after) = (spec[list]?.elements ?? [], sent[list]?.elements ?? [])
-            guard before.map({ $0["name"] }) == after.map({ $0["name"] }) else { return }
-            guard !before.isEmpty else { continue }
-            spec[list] = .array(
-                zip(before, after).map { container, resized in
-                    var container = container
-                    for field in ["resources", "resizePolicy"] { container[field] = resized[field] }
-                    return container
-                })
-        }
-        pod["spec"] = spec
     }
 
     private static func prepareStatus(_ kind: ResourceKind, _ object: inout JSONTree, _ old: JSONTree) {
@@ -152,12 +102,6 @@ enum ResourceStrategy {
     }
 
     // MARK: Pods and workloads
-
-    private static let templateGeneration = "deprecated.daemonset.template.generation"
-
-    private static func countTemplate(_ set: inout JSONTree, _ count: Int64) {
-        set[path: ["metadata", "annotations", self.templateGeneration]] = .string(String(count))
-    }
 
     private static func preparePod(_ pod: inout JSONTree) {
         let spec = pod["spec"] ?? [:]

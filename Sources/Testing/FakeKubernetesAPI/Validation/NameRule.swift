@@ -2,7 +2,7 @@ import KubernetesAPI
 
 /// The rules for names and other short texts. Each rule returns one entry per violation, because the real server lists
 /// all of them.
-enum NameRule: String, Sendable {
+enum NameRule: Sendable {
     /// RFC 1123: lower-case letters, digits and dashes, at most 63 characters.
     case label
     /// Labels separated by dots, at most 253 characters.
@@ -10,14 +10,8 @@ enum NameRule: String, Sendable {
     /// Label keys and similar names: `example.com/name`.
     case qualified
     case labelValue
-    /// RFC 1035: a label that starts with a letter.
-    case serviceName
-    /// At most fifteen lower-case letters, digits and dashes, with at least one letter.
-    case portName
     /// A key in a ConfigMap or Secret.
     case dataKey
-    /// The name of an environment variable: any printable characters except `=`.
-    case variable
     /// A name that can be part of a URL path.
     case pathSegment
     case address
@@ -33,18 +27,11 @@ enum NameRule: String, Sendable {
         case .qualified: return Self.qualified(text)
         case .labelValue:
             return Self.limit(bytes, 63) + Self.form(bytes.isEmpty || Self.isNamePart(bytes), "a valid label")
-        case .serviceName:
-            let isForm = Self.isLabel(bytes) && !Self.isDigit(bytes.first ?? 0)
-            return Self.limit(bytes, 63) + Self.form(isForm, "a DNS-1035 label")
-        case .portName: return Self.portName(bytes)
         case .dataKey:
             let isForm = !bytes.isEmpty && bytes.allSatisfy { Self.isAlphanumeric($0) || "-_.".utf8.contains($0) }
             let isStep = text == "." || text.hasPrefix("..")
             return Self.limit(bytes, 253) + Self.form(isForm, "a valid config key")
                 + Self.form(!isStep, "no step of a path")
-        case .variable:
-            let isForm = bytes.allSatisfy { (32...126).contains($0) && $0 != UInt8(ascii: "=") }
-            return Self.form(!bytes.isEmpty && isForm, "printable letters but \"=\"")
         case .pathSegment:
             return Self.form(text != "." && text != "..", "no step of a path")
                 + Self.form(!text.contains("/"), "a name without '/'")
@@ -77,17 +64,6 @@ enum NameRule: String, Sendable {
             + Self.form(Self.isNamePart(bytes), "a name that starts and ends with an alphanumeric character")
     }
 
-    private static func portName(_ bytes: [UInt8]) -> [String] {
-        let isDash: (UInt8) -> Bool = { $0 == UInt8(ascii: "-") }
-        let hasPair = zip(bytes, bytes.dropFirst()).contains { isDash($0) && isDash($1) }
-        let isPlain = !bytes.isEmpty && bytes.allSatisfy { Self.isLowercase($0) || Self.isDigit($0) || isDash($0) }
-        return Self.limit(bytes, 15) + Self.form(isPlain, "lowercase alphanumeric characters and dashes")
-            + Self.form(bytes.contains(where: Self.isLowercase), "a name with at least one letter")
-            + Self.form(!hasPair, "a name without consecutive dashes")
-            + Self.form(
-                bytes.first.map(isDash) != true && bytes.last.map(isDash) != true, "a name without dashes at its ends")
-    }
-
     private static func isLabel(_ bytes: [UInt8]) -> Bool {
         func isEnd(_ byte: UInt8?) -> Bool { byte.map { Self.isLowercase($0) || Self.isDigit($0) } ?? false }
         return isEnd(bytes.first) && isEnd(bytes.last) && bytes.allSatisfy { isEnd($0) || $0 == UInt8(ascii: "-") }
@@ -114,7 +90,7 @@ enum NameRule: String, Sendable {
 
     private static func isLowercase(_ byte: UInt8) -> Bool { (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte) }
     private static func isDigit(_ byte: UInt8) -> Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) }
-    private static func isAlphanumeric(_ byte: UInt8) -> Bool {
+    static func isAlphanumeric(_ byte: UInt8) -> Bool {
         Self.isLowercase(byte | 0x20) || Self.isDigit(byte)
     }
 }

@@ -1,6 +1,6 @@
 import KubernetesAPI
 
-/// Validates nodes, leases and disruption budgets.
+/// Validates nodes, leases and conditions.
 extension Validation {
     static func node(_ node: JSONTree, old: JSONTree?, isStatus: Bool = false) -> [Cause] {
         var taints: [Cause] = []
@@ -44,25 +44,6 @@ extension Validation {
         return causes
     }
 
-    // MARK: Namespaces
-
-    /// - Parameter isNumbered: Whether errors contain the position of the finalizer.
-    static func finalizers(of namespace: JSONTree, isNumbered: Bool = false) -> [Cause] {
-        (namespace[path: ["spec", "finalizers"]]?.elements ?? []).enumerated().flatMap { index, finalizer -> [Cause] in
-            let (name, path) = (finalizer.string ?? "", "spec.finalizers" + (isNumbered ? "[\(index)]" : ""))
-            let isOwn = name.contains("/") || ["orphan", "foregroundDeletion", "kubernetes"].contains(name)
-            return self.name(.qualified, name, at: path)
-                + (isOwn
-                    ? [] : [.invalid(path, "name is neither a standard finalizer name nor is it fully qualified")])
-        }
-    }
-
-    static func phase(of namespace: JSONTree) -> [Cause] {
-        let wanted: JSONTree = namespace["metadata"]?["deletionTimestamp"] == nil ? "Active" : "Terminating"
-        guard namespace[path: ["status", "phase"]] != wanted else { return [] }
-        return [.invalid("status.Phase", "may only be \(wanted.text) with the current `deletionTimestamp`")]
-    }
-
     static func lease(_ lease: JSONTree) -> [Cause] {
         var causes: [Cause] = []
         if let duration = lease[path: ["spec", "leaseDurationSeconds"]]?.integer, duration <= 0 {
@@ -95,35 +76,5 @@ extension Validation {
             }
             return causes
         }
-    }
-
-    static func budget(_ budget: JSONTree) -> [Cause] {
-        let spec = budget["spec"] ?? [:]
-        var causes: [Cause] = []
-        let setsBoth = spec["minAvailable"] != nil && spec["maxUnavailable"] != nil
-        if setsBoth { causes.append(.invalid("spec", "minAvailable and maxUnavailable cannot be both set")) }
-        let policies = ["AlwaysAllow", "IfHealthyBudget"]
-        if let policy = spec["unhealthyPodEvictionPolicy"]?.string, !policies.contains(policy) {
-            causes.append(.notSupported("spec.unhealthyPodEvictionPolicy", policy, policies))
-        }
-        for field in ["disruptionsAllowed", "currentHealthy", "desiredHealthy", "expectedPods"] {
-            if let count = budget["status"]?[field]?.integer, count < 0 {
-                causes.append(.invalid("status.\(field)", "\(count): must be greater than or equal to 0"))
-            }
-        }
-        if setsBoth { return causes }
-        return causes
-            + ["minAvailable", "maxUnavailable"].compactMap { field in
-                guard let value = spec[field] else { return nil }
-                if let count = value.integer {
-                    return count < 0 ? .invalid("spec.\(field)", "\(count): must be greater than or equal to 0") : nil
-                }
-                let text = value.string ?? ""
-                guard text.hasSuffix("%"), let share = Int64(text.dropLast()), share >= 0 else {
-                    return .invalid(
-                        "spec.\(field)", "\(value.text): a valid percent string must be a numeric string followed by %")
-                }
-                return share > 100 ? .invalid("spec.\(field)", "\(value.text): must not be greater than 100%") : nil
-            }
     }
 }

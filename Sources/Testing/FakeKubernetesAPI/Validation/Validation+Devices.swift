@@ -1,36 +1,10 @@
-import CEL
 import KubernetesAPI
 
-/// Validates devices and claims for them.
+/// Validates the allocation of devices to claims.
 extension Validation {
-    static func deviceClaim(_ claim: JSONTree, _ old: JSONTree?) -> [Cause] {
-        if old != nil { return self.isFixed(claim, old, ["spec"]) }
-        var seen: Set<String> = []
-        return self.requests(of: claim).enumerated().compactMap { index, request in
-            let name = request["name"]?.string ?? ""
-            return seen.insert(name).inserted ? nil : .duplicate("spec.devices.requests[\(index)]", "\"\(name)\"")
-        }
-    }
-
     private static func requests(of claim: JSONTree) -> [JSONTree] {
         claim[path: ["spec", "devices", "requests"]]?.elements ?? []
     }
-
-    static func deviceSelector(_ selector: JSONTree, at path: String) -> [Cause] {
-        let (text, place) = (selector["expression"]?.string ?? "", "\(path).expression")
-        if text.isEmpty { return [.required(place, "")] }
-        if text.utf8.count > CELExpression.maximumSelectorLength {
-            return [.tooLong(place, CELExpression.maximumSelectorLength)]
-        }
-        do throws(CELSyntaxError) {
-            _ = try CELExpression(parsing: text)
-            return []
-        } catch {
-            return [.invalid(place, "\"\(text)\": compilation failed: ERROR: \(error)")]
-        }
-    }
-
-    // MARK: Allocations
 
     /// Validates the status, which schedulers and drivers write.
     static func deviceClaimStatus(_ claim: JSONTree, old: JSONTree) -> [Cause] {
@@ -110,20 +84,6 @@ extension Validation {
         return (status["devices"]?.elements ?? []).enumerated().compactMap { index, device in
             allocated.contains(identity(device))
                 ? nil : .invalid("status.devices[\(index)]", "\(device.text): must be an allocated device in the claim")
-        }
-    }
-
-    static func resourceSlice(_ slice: JSONTree) -> [Cause] {
-        let ways = ["nodeName", "nodeSelector", "allNodes", "perDeviceNodeSelection"]
-        let taken = ways.filter { way in
-            let value = slice[path: ["spec", way]] ?? .null
-            return value != .null && value != "" && value != .boolean(false)
-        }
-        let rule = "exactly one of \(ways.map { "`\($0)`" }.joined(separator: ", ")) is required"
-        switch taken.count {
-        case 0: return [.required("spec", rule)]
-        case 1: return []
-        default: return [.invalid("spec", "\(taken.joined(separator: ", ")): \(rule)")]
         }
     }
 }

@@ -11,13 +11,10 @@ extension Validation {
         where before[list]?.elements.count ?? 0 != after[list]?.elements.count ?? 0 {
             return [.forbidden("spec.\(list)", "pod updates may not add or remove containers")]
         }
-        var causes = self.images(after)
-        causes += ["containers", "initContainers"].flatMap { list in
+        var causes = ["containers", "initContainers"].flatMap { list in
             (after[list]?.elements ?? []).enumerated().filter { $1["image"]?.string ?? "" == "" }
                 .map { Cause.required("spec.\(list)[\($0.offset)].image", "") }
         }
-        // As in the real server, the error is reported twice: by pod validation and by pod update validation.
-        if self.deletionCost(old).isEmpty { causes += self.deletionCost(pod) + self.deletionCost(pod) }
         let deadline = self.deadline(after, before)
         causes += deadline
         // As in the real server, no further rules are checked after an invalid deadline.

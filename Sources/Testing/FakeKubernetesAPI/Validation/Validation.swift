@@ -1,6 +1,6 @@
 import KubernetesAPI
 
-/// Validates the content of objects.
+/// Validates the metadata of all objects, and the content that Berth writes.
 enum Validation {
     typealias Cause = APIFailure.Cause
 
@@ -22,7 +22,7 @@ enum Validation {
         let judgedAnew = ["ConfigMap", "Node", "Pod", "Secret", "Service"]
         if judgedAnew.contains(kind.builtInKind), !isStatus { causes += self.metadata(kind, object) }
         return causes
-            + (isStatus ? self.status(kind, object, old: old) : self.content(kind, object, old: old, subresource))
+            + (isStatus ? self.status(kind, object, old: old) : self.content(kind, object, old: old))
     }
 
     // MARK: Values by their type
@@ -31,7 +31,7 @@ enum Validation {
     ///
     /// - Parameter path: The path of the object.
     static func values(_ type: BuiltInType, _ object: JSONTree, at path: String) -> [Cause] {
-        var causes = FieldRules.causes(type, object, at: path) + self.combinations(type.name, object, at: path)
+        var causes = self.placement(type.name, object, at: path)
         for member in object.members {
             guard let shape = type.field(member.key)?.shape else { continue }
             causes += self.values(shape, member.value, at: path.isEmpty ? member.key : "\(path).\(member.key)")
