@@ -12,10 +12,13 @@ let strict: [SwiftSetting] = [
 /// The folders of `Sources`. docs/architecture.md says what each may import, and `make lint` checks it.
 enum Floor: String {
     case core = "Core"
+    case plumbing = "Plumbing"
     case kubernetes = "Kubernetes"
     case cloud = "Cloud"
-    case app = "App"
-    case testing = "Testing"
+    case reports = "Reports"
+    case controller = "Controller"
+    case commands = "Commands"
+    case development = "Development"
 }
 
 func module(
@@ -48,20 +51,22 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.0")
     ],
     targets: [
-        .systemLibrary(name: "CCSV", path: "Sources/C/CCSV", providers: [.apt(["libcsv-dev"])]),
-        .systemLibrary(name: "CCurl", path: "Sources/C/CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
-        .systemLibrary(name: "CExpat", path: "Sources/C/CExpat", providers: [.apt(["libexpat1-dev"])]),
-        .systemLibrary(name: "CMalloc", path: "Sources/C/CMalloc"),
-        .systemLibrary(name: "CMicroHTTPD", path: "Sources/C/CMicroHTTPD", providers: [.apt(["libmicrohttpd-dev"])]),
-        .systemLibrary(name: "COpenSSL", path: "Sources/C/COpenSSL", providers: [.apt(["libssl-dev"])]),
-        .systemLibrary(name: "CYaml", path: "Sources/C/CYaml", providers: [.apt(["libyaml-dev"])]),
-        .systemLibrary(name: "CZlib", path: "Sources/C/CZlib", providers: [.apt(["zlib1g-dev"])]),
+        .systemLibrary(name: "CCSV", path: "Sources/Plumbing/CCSV", providers: [.apt(["libcsv-dev"])]),
+        .systemLibrary(name: "CCurl", path: "Sources/Plumbing/CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
+        .systemLibrary(name: "CExpat", path: "Sources/Plumbing/CExpat", providers: [.apt(["libexpat1-dev"])]),
+        .systemLibrary(name: "CMalloc", path: "Sources/Plumbing/CMalloc"),
+        .systemLibrary(
+            name: "CMicroHTTPD", path: "Sources/Plumbing/CMicroHTTPD", providers: [.apt(["libmicrohttpd-dev"])]),
+        .systemLibrary(name: "COpenSSL", path: "Sources/Plumbing/COpenSSL", providers: [.apt(["libssl-dev"])]),
+        .systemLibrary(name: "CYaml", path: "Sources/Plumbing/CYaml", providers: [.apt(["libyaml-dev"])]),
+        .systemLibrary(name: "CZlib", path: "Sources/Plumbing/CZlib", providers: [.apt(["zlib1g-dev"])]),
         .target(
-            name: "CBuildInfo", path: "Sources/C/CBuildInfo",
+            name: "CBuildInfo", path: "Sources/Plumbing/CBuildInfo",
             cSettings: [.define("BERTH_COMMIT", to: "\"\(Context.environment["BERTH_COMMIT"] ?? "unknown")\"")]),
-        .target(name: "CJSONDocument", path: "Sources/C/CJSONDocument", linkerSettings: [.linkedLibrary("simdjson")]),
-        .target(name: "CPageFiles", path: "Sources/C/CPageFiles"),
-        .target(name: "CRegex", path: "Sources/C/CRegex", linkerSettings: [.linkedLibrary("re2")]),
+        .target(
+            name: "CJSONDocument", path: "Sources/Plumbing/CJSONDocument", linkerSettings: [.linkedLibrary("simdjson")]),
+        .target(name: "CPageFiles", path: "Sources/Plumbing/CPageFiles"),
+        .target(name: "CRegex", path: "Sources/Plumbing/CRegex", linkerSettings: [.linkedLibrary("re2")]),
 
         module("Primitives", on: .core),
         module("SchedulingModel", on: .core, imports: ["Primitives"]),
@@ -87,7 +92,7 @@ let package = Package(
 
         module("KubernetesAPI", on: .kubernetes, imports: ["CJSONDocument", "CYaml", "Primitives"]),
         module("CEL", on: .kubernetes, imports: ["CRegex", "KubernetesAPI"]),
-        module("HTTPTransport", on: .kubernetes, imports: ["CCurl"]),
+        module("HTTPTransport", on: .plumbing, imports: ["CCurl"]),
         module("KubernetesClient", on: .kubernetes, imports: ["HTTPTransport", "KubernetesAPI"]),
         module("BerthSettings", on: .kubernetes, imports: ["KubernetesAPI", "SchedulingModel"]),
         module(
@@ -105,7 +110,7 @@ let package = Package(
                 "ClusterImport", "ControlLoop", "KubernetesAPI", "KubernetesClient", "LoopImport", "SchedulingModel",
             ]),
 
-        module("Digests", on: .cloud, imports: ["COpenSSL"]),
+        module("Digests", on: .plumbing, imports: ["COpenSSL"]),
         module(
             "CloudProviders", on: .cloud,
             imports: [
@@ -113,37 +118,39 @@ let package = Package(
                 "NodeOrders", "Primitives", "SchedulingModel",
             ]),
 
-        module("PlanReport", on: .app, imports: ["KueueAdmission", "Primitives", "SchedulingModel"]),
-        module("PlanPage", on: .app, imports: ["CPageFiles"], exclude: ["Page"]),
-        module("AuditLog", on: .app, imports: ["Digests", "KubernetesAPI"]),
-        module("PrometheusClient", on: .app, imports: ["HTTPTransport", "KubernetesAPI"]),
-        module("GPUUsage", on: .app, imports: ["PrometheusClient", "SchedulingModel"]),
-        module("Services", on: .app),
-        module("CSV", on: .app, imports: ["CCSV", "ServingAdvisor"]),
-        module("HTTPServing", on: .app, imports: ["CMicroHTTPD", "COpenSSL", "Services"]),
+        module("PlanReport", on: .reports, imports: ["KueueAdmission", "Primitives", "SchedulingModel"]),
+        module("PlanPage", on: .reports, imports: ["CPageFiles"], exclude: ["Page"]),
+        module("AuditLog", on: .reports, imports: ["Digests", "KubernetesAPI"]),
+        module("PrometheusClient", on: .reports, imports: ["HTTPTransport", "KubernetesAPI"]),
+        module("GPUUsage", on: .reports, imports: ["PrometheusClient", "SchedulingModel"]),
+        module("Services", on: .plumbing),
+        module("CSV", on: .commands, imports: ["CCSV", "ServingAdvisor"]),
+        module("HTTPServing", on: .plumbing, imports: ["CMicroHTTPD", "COpenSSL", "Services"]),
         module(
-            "SchedulerExtender", on: .app,
+            "SchedulerExtender", on: .controller,
             imports: [
                 "ClusterImport", "ControlLoop", "ExtenderDecisions", "KubernetesAPI", "LoopImport", "SchedulingModel",
             ]),
         module(
-            "AdmissionWebhook", on: .app, imports: ["HTTPServing", "KubernetesAPI", "KubernetesClient", "Services"]),
+            "AdmissionWebhook", on: .controller,
+            imports: ["HTTPServing", "KubernetesAPI", "KubernetesClient", "Services"]),
         module(
-            "Controller", on: .app,
+            "Controller", on: .controller,
             imports: [
                 "AuditLog", "CMalloc", "CapacityPlanner", "CloudProviders", "ClusterImport", "ClusterReading",
                 "ControlLoop", "HTTPTransport", "KubernetesAPI", "KubernetesClient", "KueueAdmission", "LoopImport",
                 "PlanReport", "Primitives", "SchedulingCycle", "SchedulingModel",
             ]),
         module(
-            "CommandIO", on: .app,
+            "CommandIO", on: .reports,
             imports: [
                 "BerthSettings", "CZlib", "HTTPTransport", "KubernetesAPI", "KubernetesClient", "PlanReport",
                 "Primitives", "PrometheusClient",
             ]),
-        module("ClusterHistory", on: .app, imports: ["CommandIO", "ControlLoop", "PlanReport", "SchedulingModel"]),
         module(
-            "Inspection", on: .app,
+            "ClusterHistory", on: .controller, imports: ["CommandIO", "ControlLoop", "PlanReport", "SchedulingModel"]),
+        module(
+            "Inspection", on: .commands,
             imports: [
                 "AuditLog", "BerthSettings", "CapacityPlanner", "CloudProviders", "ClusterImport", "ClusterReading",
                 "CommandIO", "ControlLoop", "Controller", "GPUUsage", "HTTPTransport", "KubernetesAPI",
@@ -151,25 +158,25 @@ let package = Package(
                 "Primitives", "PrometheusClient", "SchedulingCycle", "SchedulingModel",
             ]),
         module(
-            "Operating", on: .app,
+            "Operating", on: .commands,
             imports: [
                 "ClusterReading", "CommandIO", "Inspection", "KubernetesAPI", "KubernetesClient", "Primitives",
                 "SchedulingModel",
             ]),
         module(
-            "Uninstalling", on: .app,
+            "Uninstalling", on: .commands,
             imports: [
                 "ClusterImport", "ClusterReading", "CommandIO", "ControlLoop", "KubernetesAPI", "KubernetesClient",
                 "LoopImport", "Primitives", "SchedulingModel",
             ]),
         module(
-            "Advising", on: .app,
+            "Advising", on: .commands,
             imports: [
                 "BerthSettings", "CSV", "ClusterImport", "CommandIO", "KubernetesAPI", "KubernetesClient", "PlanReport",
                 "Primitives", "PrometheusClient", "SchedulingModel", "ServingAdvisor",
             ]),
         module(
-            "ControllerServices", on: .app,
+            "ControllerServices", on: .controller,
             imports: [
                 "AdmissionWebhook", "BerthSettings", "CZlib", "CloudProviders", "ClusterHistory", "ClusterImport",
                 "ClusterReading", "CommandIO", "ControlLoop", "Controller",
@@ -178,26 +185,26 @@ let package = Package(
                 "Services",
             ]),
         module(
-            "TraceReplay", on: .app,
+            "TraceReplay", on: .commands,
             imports: [
                 "CSV", "CapacityPlanner", "ControlLoop", "KubernetesAPI", "SchedulingCycle", "SchedulingModel",
                 "ServingAdvisor",
             ]),
         module(
-            "TraceRuns", on: .app,
+            "TraceRuns", on: .commands,
             imports: [
                 "BerthSettings", "CapacityPlanner", "ClusterImport", "CommandIO", "ControlLoop", "KubernetesAPI",
                 "LoopImport", "PlanReport", "Primitives", "SchedulingCycle", "SchedulingModel", "TraceReplay",
             ]),
         module(
-            "Comparing", on: .app,
+            "Comparing", on: .commands,
             imports: [
                 "BerthSettings", "CapacityPlanner", "ClusterHistory", "ClusterImport", "CommandIO", "ControlLoop",
                 "LoopImport", "PlanPage", "PlanReport", "Primitives", "SchedulingCycle", "SchedulingModel",
                 "TraceReplay",
             ]),
         executable(
-            "Berth", on: .app,
+            "Berth", on: .commands,
             imports: [
                 "Advising", "AuditLog", "CBuildInfo", "ClusterHistory", "ClusterImport", "CommandIO",
                 "Comparing", "Controller", "ControllerServices", "HTTPServing", "HTTPTransport", "Inspection",
@@ -207,7 +214,7 @@ let package = Package(
             ]),
 
         module(
-            "Simulation", on: .testing,
+            "Simulation", on: .development,
             imports: [
                 "CapacityPlanner", "ControlLoop", "ExtenderDecisions", "NodeOrders",
                 "SchedulingCycle", "SchedulingModel",
@@ -215,45 +222,45 @@ let package = Package(
             // Its tests also run in the release build, whose other modules do not allow `@testable`.
             swiftSettings: [.unsafeFlags(["-enable-testing"], .when(configuration: .release))]),
         module(
-            "ChaosBatches", on: .testing,
+            "ChaosBatches", on: .development,
             imports: [
                 "SchedulingModel", "Simulation", .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ]),
-        module("ScenarioSupport", on: .testing, imports: ["SchedulingModel"]),
+        module("ScenarioSupport", on: .development, imports: ["SchedulingModel"]),
         module(
-            "LoopTranscripts", on: .testing,
+            "LoopTranscripts", on: .development,
             imports: ["ControlLoop", "ScenarioSupport", "SchedulingCycle", "SchedulingModel"]),
         module(
-            "OpenbReplay", on: .testing,
+            "OpenbReplay", on: .development,
             imports: [
                 "CommandIO", "ControlLoop", "PlacementSolver", "PlanReport", "SchedulingCycle", "SchedulingModel",
                 "TraceReplay", "TraceRuns",
             ]),
         executable(
-            "LoopCommand", on: .testing,
+            "LoopCommand", on: .development,
             imports: [
                 "ChaosBatches", "CommandIO", "LoopTranscripts", "OpenbReplay",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ]),
-        module("SimulatedProvider", on: .testing, imports: ["CloudProviders", "SchedulingModel"]),
-        module("BenchmarkSupport", on: .testing),
+        module("SimulatedProvider", on: .development, imports: ["CloudProviders", "SchedulingModel"]),
+        module("BenchmarkSupport", on: .development),
         executable(
-            "BerthBenchmarks", on: .testing,
+            "BerthBenchmarks", on: .development,
             imports: [
                 "BenchmarkSupport", "CapacityPlanner", "ControlLoop", "PlacementSolver", "PlacementVerifier",
                 "SchedulerExtender", "SchedulingCycle", "SchedulingModel",
             ]),
         executable(
-            "ClientBenchmarks", on: .testing,
+            "ClientBenchmarks", on: .development,
             imports: [
                 "BenchmarkSupport", "ClusterImport", "Controller", "HTTPTransport", "KubernetesAPI", "KubernetesClient",
                 "SchedulingModel",
             ]),
-        executable("DecodingBenchmarks", on: .testing, imports: ["BenchmarkSupport", "KubernetesAPI"]),
-        module("TestSupport", on: .testing, imports: ["PlacementVerifier", "ScenarioSupport", "SchedulingModel"]),
-        module("FakeKubernetesAPI", on: .testing, imports: ["HTTPTransport", "KubernetesAPI", "Primitives"]),
+        executable("DecodingBenchmarks", on: .development, imports: ["BenchmarkSupport", "KubernetesAPI"]),
+        module("TestSupport", on: .development, imports: ["PlacementVerifier", "ScenarioSupport", "SchedulingModel"]),
+        module("FakeKubernetesAPI", on: .development, imports: ["HTTPTransport", "KubernetesAPI", "Primitives"]),
         executable(
-            "FakeAPIServerCommand", on: .testing,
+            "FakeAPIServerCommand", on: .development,
             imports: [
                 "COpenSSL", "FakeKubernetesAPI", "HTTPServing", "HTTPTransport", "KubernetesAPI", "Services",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),

@@ -21,16 +21,16 @@ clang=$toolchain/clang
 
 sanitize=(-fsanitize=address,fuzzer-no-link -g -O1)
 "$clang" "${sanitize[@]}" -std=c++17 -ISources/C/CJSONDocument/include \
-    -c Sources/C/CJSONDocument/CJSONDocument.cpp -o "$scratch/objects/CJSONDocument.o"
-"$clang" "${sanitize[@]}" -std=c++17 -ISources/C/CRegex/include -c Sources/C/CRegex/CRegex.cpp -o "$scratch/objects/CRegex.o"
+    -c Sources/Plumbing/CJSONDocument/CJSONDocument.cpp -o "$scratch/objects/CJSONDocument.o"
+"$clang" "${sanitize[@]}" -std=c++17 -ISources/C/CRegex/include -c Sources/Plumbing/CRegex/CRegex.cpp -o "$scratch/objects/CRegex.o"
 
 # The modules that bytes from outside pass through, in the order of their imports. As in Package.swift, but
 # instrumented; not optimised, which builds in a fraction of the time and traps on the same things.
 swift_flags=(-package-name berth -parse-as-library -swift-version 6 -wmo -Onone -g -enable-testing -sanitize=fuzzer,address -I "$scratch"
     -enable-upcoming-feature ExistentialAny -enable-upcoming-feature InternalImportsByDefault
     -enable-upcoming-feature MemberImportVisibility
-    -Xcc -fmodule-map-file=Fuzz/modules/module.modulemap -Xcc -fmodule-map-file=Sources/C/CCurl/module.modulemap
-    -Xcc -fmodule-map-file=Sources/C/CYaml/module.modulemap)
+    -Xcc -fmodule-map-file=Fuzz/modules/module.modulemap -Xcc -fmodule-map-file=Sources/Plumbing/CCurl/module.modulemap
+    -Xcc -fmodule-map-file=Sources/Plumbing/CYaml/module.modulemap)
 for module in Primitives SchedulingModel \
     KueueAdmission KubernetesAPI CEL BerthSettings ClusterImport HTTPTransport KubernetesClient; do
     mapfile -t sources < <(find Sources/*/"$module" -name '*.swift' | sort)

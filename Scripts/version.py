@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints Berth's version. Its source is Sources/App/Berth/Berth.swift; fails if a copy or the tag differs."""
+"""Prints Berth's version. Its source is Sources/Commands/Berth/Berth.swift; fails if a copy or the tag differs."""
 
 import argparse
 import pathlib
@@ -7,7 +7,7 @@ import re
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-SOURCE = "Sources/App/Berth/Berth.swift"
+SOURCE = "Sources/Commands/Berth/Berth.swift"
 # Helm and Kustomize read a clone's files as they are, so these have copies.
 COPIES = {
     "charts/berth/Chart.yaml": r"(?m)^((?:version|appVersion): ).*$",

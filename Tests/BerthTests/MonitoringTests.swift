@@ -23,9 +23,9 @@ struct MonitoringTests {
 
     /// The names of all metrics that the controller and the extender export.
     static func exported() throws -> Set<String> {
-        let sources = Self.root.appending(path: "Sources/App")
+        let sources = Self.root.appending(path: "Sources")
         var names: Set<String> = []
-        for module in ["Advising", "Controller", "ControllerServices", "SchedulerExtender"] {
+        for module in ["Commands/Advising", "Controller"] {
             let folder = sources.appending(path: module)
             let files = FileManager.default.enumerator(at: folder, includingPropertiesForKeys: nil)
             for case let file as URL in files ?? .init() where file.pathExtension == "swift" {
