@@ -4,7 +4,7 @@ FROM swift:6.3-bookworm AS build
 ARG BERTH_COMMIT
 WORKDIR /src
 COPY . .
-RUN apt-get update && apt-get install -y --no-install-recommends python3 && Scripts/package.sh --no-image --image-root /image /dist
+RUN apt-get update && apt-get install -y --no-install-recommends python3 && Scripts/release/package.sh --no-image --image-root /image /dist
 
 FROM scratch
 COPY --from=build /image/ /

@@ -8,7 +8,7 @@ SEED  ?= $(shell date +%s)000
 # Every debug build gets these flags, because other flags rebuild everything. They save a quarter of the time;
 # `make test DEBUG_FLAGS=` builds for a debugger. The index store stays, because SwiftPM finds tests in it.
 DEBUG_FLAGS ?= -debug-info-format none -Xswiftc -index-ignore-system-modules
-# Every optimised build in .build gets these, so that seeds, benchmarks and packages share it. Scripts/package.sh too.
+# Every optimised build in .build gets these, so that seeds, benchmarks and packages share it. Scripts/release/package.sh too.
 RELEASE_FLAGS ?= -debug-info-format none
 # The test modules that need neither a foreign module nor a C library.
 CORE_TESTS := PrimitivesTests SchedulingModelTests PlacementSolverTests PlacementVerifierTests SchedulingCycleTests \
@@ -76,25 +76,25 @@ test-fresh-seeds: ## optimised: 600 simulations from SEED on, and 100 with --eve
 		.build/release/berth-loop seeds --from $(SEED) --seeds 100 --everything && exit $$failed
 
 fuzz: setup ## feed random bytes to everything that reads outside input
-	Scripts/fuzz.sh
+	Scripts/test/fuzz.sh
 
 fuzz-if-changed: setup
-	Scripts/fuzz_if_changed.sh
+	Scripts/test/fuzz_if_changed.sh
 
 fuzz-corpus: setup
-	Scripts/fuzz_if_changed.sh 0
+	Scripts/test/fuzz_if_changed.sh 0
 
 package: setup ## make the archive, Debian package, chart and image for this machine's architecture: dist/
-	@Scripts/package.sh
+	@Scripts/release/package.sh
 
-release: ## package, then push and sign the image and the chart: REGISTRY=host/path (more: Scripts/release.py --help)
-	@Scripts/release.py $(if $(DIST),--packages '$(DIST)') $(if $(DOWNLOAD_URL),--download-url '$(DOWNLOAD_URL)') '$(REGISTRY)'
+release: ## package, then push and sign the image and the chart: REGISTRY=host/path (more: Scripts/release/release.py --help)
+	@Scripts/release/release.py $(if $(DIST),--packages '$(DIST)') $(if $(DOWNLOAD_URL),--download-url '$(DOWNLOAD_URL)') '$(REGISTRY)'
 
 lint: ## formatting, module borders, forbidden constructs; ruff, mypy and shellcheck
-	@Scripts/lint.sh
+	@Scripts/lint/lint.sh
 
 lint-changed: ## the same, but its slow checks only for uncommitted changes
-	@Scripts/lint.sh --changed
+	@Scripts/lint/lint.sh --changed
 
 format: ## format all Swift files in place
 	$(SWIFT) format --in-place --parallel --recursive Sources Tests Package.swift Fuzz
@@ -103,33 +103,33 @@ bench: setup ## time the solver and the loop, optimised (ARGS='cycle gang' selec
 	$(SWIFT) run -c release $(RELEASE_FLAGS) BerthBenchmarks $(ARGS)
 
 bench-teams: build ## replay the job lists in LISTS=folder with guarantees, beside a cluster for each team
-	@Scripts/bench_teams.py .build/release/berth $(LISTS) $(ARGS)
+	@Scripts/bench/bench_teams.py .build/release/berth $(LISTS) $(ARGS)
 
 # Only shows that they still compile.
 build-benchmarks: setup
 	$(SWIFT) build $(DEBUG_FLAGS)
 
 demo: setup ## watch Berth pack pods, buy spot nodes and replace one, on a simulated cluster (KEEP=1 leaves it up)
-	@Scripts/quietly.py 'Building Berth (many minutes the first time):' $(MAKE) --no-print-directory debug
-	@Scripts/demo.py .build/debug .build/demo.html $(if $(KEEP),--keep)
+	@Scripts/demo/quietly.py 'Building Berth (many minutes the first time):' $(MAKE) --no-print-directory debug
+	@Scripts/demo/demo.py .build/debug .build/demo.html $(if $(KEEP),--keep)
 
 docs/page.png: debug ## take the README's picture of the page
-	@Scripts/page_picture.py .build/debug/berth $@
+	@Scripts/generate/page_picture.py .build/debug/berth $@
 
 e2e: debug ## manifests against schemas; alert rules; the controller under their account; its page in a browser; the documented examples and the chart; a real control plane if there is one; Cluster API on the fake server; AWS against moto; the packages, installed in a bare root
-	@e2e/manifests.sh
-	@e2e/alerts.sh
-	@e2e/controller.sh .build/debug
-	@e2e/examples.sh .build/debug
-	@e2e/control-plane.sh .build/debug
-	@timeout 900 e2e/chart.py .build/debug
-	@e2e/page.sh .build/debug
-	@e2e/train-on-spot.sh
-	SWIFT=$(SWIFT) e2e/cluster-api.sh .build/debug/fake-apiserver
-	SWIFT=$(SWIFT) e2e/aws.sh
-	@e2e/release-access.sh
-	@Scripts/package.sh
-	@e2e/package.sh dist .build/debug/fake-apiserver
+	@e2e/install/manifests.sh
+	@e2e/install/alerts.sh
+	@e2e/control-plane/controller.sh .build/debug
+	@e2e/manual/examples.sh .build/debug
+	@e2e/control-plane/control-plane.sh .build/debug
+	@timeout 900 e2e/install/chart.py .build/debug
+	@e2e/fake/page.sh .build/debug
+	@e2e/manual/train-on-spot.sh
+	SWIFT=$(SWIFT) e2e/fake/cluster-api.sh .build/debug/fake-apiserver
+	SWIFT=$(SWIFT) e2e/aws/aws.sh
+	@e2e/install/release-access.sh
+	@Scripts/release/package.sh
+	@e2e/install/package.sh dist .build/debug/fake-apiserver
 
 e2e-nodes: debug ## the chart on real kubelets with containerd, as root (PLAYS: see e2e/nodes/run.sh --help)
 	@e2e/nodes/run.sh $(PLAYS)
@@ -138,7 +138,7 @@ check: ## all that a change must pass: lint, tests, generated files, fixed seeds
 	$(MAKE) --no-print-directory lint
 	$(MAKE) --no-print-directory test
 	$(MAKE) --no-print-directory build-benchmarks
-	Scripts/generate_reference.py --check .build/debug/berth
+	Scripts/generate/generate_reference.py --check .build/debug/berth
 	$(MAKE) --no-print-directory -j 2 --output-sync test-fixed-seeds fuzz-corpus
 
 soak: setup ## look for new faults: fresh simulations, a fresh fuzz run, and all cases of the solver's tests

@@ -1,4 +1,4 @@
-// Scripts/fuzz.sh builds this file together with the modules that it imports, all with fuzzing instrumentation.
+// Scripts/test/fuzz.sh builds this file together with the modules that it imports, all with fuzzing instrumentation.
 @testable import KubernetesAPI
 
 /// Parses the input as JSON. A valid document is read, copied, written and parsed again, and must keep its content.

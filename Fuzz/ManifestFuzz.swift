@@ -1,4 +1,4 @@
-// Scripts/fuzz.sh builds this file together with the modules that it imports, all with fuzzing instrumentation.
+// Scripts/test/fuzz.sh builds this file together with the modules that it imports, all with fuzzing instrumentation.
 import ClusterImport
 import KubernetesAPI
 

@@ -19,5 +19,5 @@ jobs:
       - uses: actions/checkout@v4
         with: {persist-credentials: false}
       - run: git config --global --add safe.directory "$PWD"
-      - run: Scripts/version.py
+      - run: Scripts/release/version.py
       - run: .ci/run

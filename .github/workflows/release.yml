@@ -23,10 +23,10 @@ jobs:
       - uses: actions/checkout@v4
         with: {persist-credentials: false}
       - run: git config --global --add safe.directory "$PWD"
-      - run: Scripts/version.py --tag "$GITHUB_REF_NAME"
+      - run: Scripts/release/version.py --tag "$GITHUB_REF_NAME"
       - run: make test
       - run: make package
-      - run: e2e/package.sh dist .build/debug/fake-apiserver
+      - run: e2e/install/package.sh dist .build/debug/fake-apiserver
       - uses: actions/upload-artifact@v4
         with: {name: "dist-${{ matrix.architecture }}", path: dist/berth*}
   release:

@@ -17,7 +17,7 @@ struct LiveDemoTests {
     func story() throws {
         let page = FileManager.default.temporaryDirectory.appending(path: "berth-\(UUID().uuidString).html")
         defer { try? FileManager.default.removeItem(at: page) }
-        let ending = try self.play("Scripts/demo.py", "'\(page.path)'")
+        let ending = try self.play("Scripts/demo/demo.py", "'\(page.path)'")
         #expect(ending.status == 0 && ending.errors.isEmpty, "\(ending.output)\(ending.errors)")
         #expect(ending.output.count(where: \.isNewline) <= 60)
         #expect(try String(contentsOf: page, encoding: .utf8).contains("llm-0"))
@@ -27,7 +27,7 @@ struct LiveDemoTests {
         "a gang is bought as a whole, told of an interruption, completed again, and its nodes are scaled down; on existing nodes a gang waits until all of it fits, a pair gets different cards, an elastic gang is shrunk instead of evicted"
     )
     func acts() throws {
-        let ending = try self.play("e2e/acts/run.py")
+        let ending = try self.play("e2e/fake/acts/run.py")
         #expect(ending.status == 0, "\(ending.output)\(ending.errors)")
         #expect(ending.output.contains("launch of 2 x box spot in north: refused_noCapacity"))
         #expect(ending.output.contains("llm-1   berth.dev/checkpoint-by: 2"))

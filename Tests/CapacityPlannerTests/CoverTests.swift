@@ -5,7 +5,7 @@ import Testing
 
 @testable import CapacityPlanner
 
-/// A purchase problem with the optimal cost that the solver HiGHS has proved. `Scripts/capacity_instances.py` writes
+/// A purchase problem with the optimal cost that the solver HiGHS has proved. `Scripts/generate/capacity_instances.py` writes
 /// these files.
 struct CoverInstance {
     var problem: CoverProblem

@@ -5,7 +5,7 @@ import KubernetesAPI
 import SchedulingModel
 import Testing
 
-/// The AWS simulator moto, which `e2e/aws.sh` starts behind a proxy that can inject errors.
+/// The AWS simulator moto, which `e2e/aws/aws.sh` starts behind a proxy that can inject errors.
 struct Moto: Sendable {
     static let isThere = ProcessInfo.processInfo.environment["BERTH_MOTO_ENDPOINT"] != nil
 
@@ -84,5 +84,5 @@ struct Moto: Sendable {
 }
 
 /// All tests that use moto. They run one at a time because they share the proxy's rules.
-@Suite("Against moto", .enabled(if: Moto.isThere, "e2e/aws.sh starts moto and sets BERTH_MOTO_ENDPOINT"), .serialized)
+@Suite("Against moto", .enabled(if: Moto.isThere, "e2e/aws/aws.sh starts moto and sets BERTH_MOTO_ENDPOINT"), .serialized)
 struct MotoTests {}

@@ -5,7 +5,7 @@ import Testing
 extension MotoTests {
     @Suite("SQS notices", .serialized)
     struct Notices {
-        /// `e2e/aws_fixture.py` has put three messages into the queue: an interruption, one that is not an event, and a
+        /// `e2e/aws/aws_fixture.py` has put three messages into the queue: an interruption, one that is not an event, and a
         /// rebalance recommendation.
         @Test("messages are read, repeated until they are acknowledged, and not after that")
         func queue() async throws {

@@ -4,7 +4,7 @@ import SchedulingModel
 import TestSupport
 import Testing
 
-/// A gang in a small tree of zones, blocks, spines and racks, with the optimum that `Scripts/gang_instances.py` has
+/// A gang in a small tree of zones, blocks, spines and racks, with the optimum that `Scripts/generate/gang_instances.py` has
 /// proved.
 private struct GangInstance {
     static let levels = ["zone", "block", "spine", "rack"]

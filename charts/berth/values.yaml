@@ -1,4 +1,4 @@
-# Scripts/generate_reference.py makes docs/reference/chart-values.md from this file, so every value has a comment.
+# Scripts/generate/generate_reference.py makes docs/reference/chart-values.md from this file, so every value has a comment.
 
 image:
   # A published chart names its registry.

@@ -1,4 +1,4 @@
-"""The control plane of e2e/real_plane.py, with what real nodes need: an address, a certificate and DNS."""
+"""The control plane of e2e/harness/real_plane.py, with what real nodes need: an address, a certificate and DNS."""
 
 import base64
 import json

@@ -2,4 +2,4 @@
 # Berth's chart on real kubelets. `run.sh --help` lists the plays.
 set -euo pipefail
 e2e=$(cd "$(dirname "$0")/.." && pwd)
-PYTHONPATH=$e2e:$e2e/../Scripts exec python3 -B "$e2e/nodes/isolation.py" "$@"
+PYTHONPATH=$e2e/harness:$e2e/../Scripts/lint:$e2e/../Scripts/release exec python3 -B "$e2e/nodes/isolation.py" "$@"

@@ -3,7 +3,7 @@ import SchedulingModel
 
 /// What Karpenter or cluster-autoscaler does by itself, besides serving Berth's orders.
 ///
-/// It copies these behaviours, which `e2e/neighbours.py` shows on the real programs:
+/// It copies these behaviours, which `e2e/neighbours/neighbours.py` shows on the real programs:
 /// - It buys a node for each ordinary pod that kube-scheduler cannot place.
 /// - It removes a node of its own whose pods fit on other nodes, also on those that Berth bought.
 /// - cluster-autoscaler keeps the taints of a group's last node in the group's template, except status taints.

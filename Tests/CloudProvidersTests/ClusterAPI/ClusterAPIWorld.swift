@@ -10,7 +10,7 @@ import Synchronization
 import Testing
 
 /// A management cluster with one MachineDeployment `gpus`, on the fake API server or on the one that
-/// `e2e/cluster-api.sh` started. `work()` simulates the controllers and the cloud.
+/// `e2e/fake/cluster-api.sh` started. `work()` simulates the controllers and the cloud.
 final class ClusterAPIWorld: Sendable {
     static let socket = ProcessInfo.processInfo.environment["BERTH_FAKE_APISERVER"]
     /// The client of everything except the provider, which uses `lossy`.

@@ -1,5 +1,5 @@
 # The conditions under which a new pod gets Berth's gate, in CEL. The admission policies and the webhooks both use them.
-# templates/gating.yaml replaces SCHEDULER_NAMES and PLACEMENT_GATE. Scripts/generate_manifests.py copies them to manifests/components.
+# templates/gating.yaml replaces SCHEDULER_NAMES and PLACEMENT_GATE. Scripts/generate/generate_manifests.py copies them to manifests/components.
 
 # Pods of Volcano, KAI and other schedulers are theirs: Berth would not remove the gate.
 is-for-a-scheduler-of-ours: >-

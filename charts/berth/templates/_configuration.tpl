@@ -1,4 +1,4 @@
-{{- /* The controller's rules that relate two fields, which values.schema.json lacks. e2e/chart_values.py compares them with the controller. */}}
+{{- /* The controller's rules that relate two fields, which values.schema.json lacks. e2e/install/chart_values.py compares them with the controller. */}}
 {{- define "berth.checkConfiguration" -}}
 {{- $queue := .queue | default dict }}
 {{- if and (eq (lower (toString $queue.moves)) "enabled") (eq (lower (toString $queue.reservations)) "never") }}

@@ -4,7 +4,7 @@ extension KnownFields {
 
     /// One type per line: its fields, each with the type of its value if that has fields, too.
     ///
-    /// Written by `Scripts/kubernetes_fields.py` on 2026-12-23 from kubernetes-37.0.3,
+    /// Written by `Scripts/generate/kubernetes_fields.py` on 2026-12-23 from kubernetes-37.0.3,
     /// the client that the Kubernetes project generates from its API (Apache 2.0).
     static let table = """
         AWSElasticBlockStoreVolumeSource: fsType partition readOnly volumeID
