@@ -190,7 +190,7 @@ def main() -> int:
             sys.stderr.writelines(
                 difflib.unified_diff(found.splitlines(True), text.splitlines(True), name, "expected", n=0)
             )
-            problems.append(f"{name} differs from the chart: change the chart, and run Scripts/generate/generate_manifests.py")
+            problems.append(f"{name} differs: change the chart, and run Scripts/generate/generate_manifests.py")
     problems += strays(set(files))
     for problem in problems:
         print(problem, file=sys.stderr)

@@ -161,7 +161,7 @@ def main() -> int:
             sys.stderr.writelines(
                 difflib.unified_diff(found.splitlines(True), text.splitlines(True), name, "expected", n=0)
             )
-            print(f"{name} is out of date: run Scripts/generate/generate_reference.py {arguments.berth}", file=sys.stderr)
+            print(f"{name} is out of date: run {sys.argv[0]} {arguments.berth}", file=sys.stderr)
     return 1 if is_stale else 0
 
 

@@ -231,7 +231,9 @@ def read_operations(scene: SpotScene, browser: Browser) -> None:
     browser.open(scene.pages + "/#view=teams")
     browser.wait_for("a link opens the teams", "document.getElementById('panel')?.innerText.includes('1 pod')")
     expect("a team has its use, guarantee, waiting work and cost", "vision 12 16 4 1 pod $32.94" in view(browser, "teams"))
-    expect("the price is that of all nodes", "$81.87 an hour, 2 nodes on spot" in text(browser, "#views"))
+    browser.wait_for(
+        "the price is that of all nodes",
+        "document.getElementById('views').innerText.includes('$81.87 an hour, 2 nodes on spot')")
     cost = view(browser, "cost")
     expect("spending is shown against its limits", "$16.00 an hour, of at most $60.00" in cost and "$20,000" in cost)
     expect("the history has two charts", browser.value("document.querySelectorAll('figure canvas').length") == 2)

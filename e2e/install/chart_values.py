@@ -1,4 +1,4 @@
-"""Checks what the chart makes of its values. examples.sh runs this with Helm's SDK, beside a fake API server.
+"""Checks what the chart makes of its values. examples.sh runs this with Helm's SDK, beside a real control plane.
 
 usage: chart_values.py BERTH [CHART]
 """

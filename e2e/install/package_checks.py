@@ -108,7 +108,8 @@ class Checks:
         with tarfile.open(self.file("*-linux-*.tar.gz")) as archive:
             check("the archive has no links, which krew refuses", all(one.isfile() or one.isdir() for one in archive))
             names = {name.partition("/share/doc/berth/licences/")[2] for name in archive.getnames()}
-        wanted = {"NOTICE", "libc6/copyright", "libmicrohttpd12/copyright", "common-licenses/LGPL-2.1", "libyaml-0-2/copyright"}
+        wanted = {"NOTICE", "libc6/copyright", "libmicrohttpd12/copyright", "common-licenses/LGPL-2.1",
+                  "libyaml-0-2/copyright"}
         check("it has the licences", wanted <= names, wanted - names)
 
     def archive(self, files: Path) -> None:

@@ -1,7 +1,7 @@
 """Interrupts each program of examples/train-on-spot, and checks that it resumes and reaches its last step.
 
 Two torchrun processes on loopback stand for the pods of job.yaml. This script writes the notice and sends SIGTERM, as
-their kubelets would. e2e/nodes/training_play.py checks Berth's side. e2e/manual/train-on-spot.sh installs the frameworks.
+their kubelets would. e2e/nodes/training_play.py checks Berth's side. train-on-spot.sh installs the frameworks.
 """
 
 import argparse

@@ -1,6 +1,6 @@
 """Plays the kubelets of Karpenter's nodes, and records their pods in the ledger.
 
-Unlike in e2e/harness/simulated_kubelets.py, GPUs appear after the node is ready, and replicas need time to load their model.
+Unlike in simulated_kubelets.py, GPUs appear after the node is ready, and replicas need time to load their model.
 """
 import time
 
