@@ -3,7 +3,7 @@
 # The fuzzer has a fixed seed, so it would repeat the same run.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-readers=(Sources/Plumbing/CJSONDocument Sources/Core/Primitives Sources/Core/SchedulingModel Sources/Kubernetes Fuzz Scripts/test/fuzz.sh)
+readers=(Sources/Plumbing/{CJSONDocument,CRegex,CYaml} Sources/Core/Primitives Sources/Core/SchedulingModel Sources/Kubernetes Fuzz Scripts/test/fuzz.sh)
 passed=.build-fuzz/passed${1:+-$1}
 
 digest=$(find "${readers[@]}" -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum)

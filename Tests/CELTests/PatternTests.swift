@@ -52,7 +52,10 @@ struct PatternTests {
 
     @Test(
         "reports an expression that is too large",
-        arguments: ["\\pL{1000}", String(repeating: "\\PN|", count: 33), String(repeating: "[ab]{1000}", count: 100)])
+        arguments: [
+            "\\pL{1000}", String(repeating: "\\PN|", count: 33), String(repeating: "[ab]{1000}", count: 100),
+            String(repeating: "(a{2,1000}b){0}", count: 21),
+        ])
     func unknown(pattern: String) {
         do throws(Pattern.Problem) {
             _ = try Pattern(pattern)

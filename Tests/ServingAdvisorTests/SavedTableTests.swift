@@ -31,6 +31,7 @@ struct SavedTableTests {
         ["Traffic report,", "", header.uppercased()] + rows,
         ["Requests; all regions", "From,2023-11-16", "Exported,03/04/2024", header] + rows,
         ["Traffic over time, by minute"] + ([header] + rows).map { $0.replacing(",", with: ";") },
+        ["note,time,requests,latency_ms"] + rows.map { "a\rb," + $0.dropLast(2) },
         [header, rows[0], header, rows[1], rows[2]],
         [header, rows[0] + #" 5" disk"#, rows[1], rows[2]],
         [",,,", header, ",,,", rows[0], #""","","","""#, "", rows[1], rows[2], ",,,"],
@@ -44,6 +45,14 @@ struct SavedTableTests {
         let (traffic, reader) = try Self.read(lines, ending: ending)
         #expect(traffic == clean && reader.badRows.isEmpty)
         #expect(abs((reader.requestTime?.perRequest ?? 0) - 0.2) < 1e-9)
+    }
+
+    @Test("a comma in a name does not win over the separator", arguments: [";", "\t"])
+    func commaInName(separator: String) throws {
+        let rows = Self.rows.map { $0.split(separator: ",").prefix(2).joined(separator: separator) }
+        #expect(
+            try Self.read(["Time, UTC\(separator)requests"] + rows).0
+                == Self.read(["time\(separator)requests"] + rows).0)
     }
 
     @Test("a rate in the row of units is used")

@@ -16,6 +16,9 @@ package final class CSVSplitter: CellSplitter {
     package init() {
         csv_init(&self.parser, 0)
         csv_set_blk_size(&self.parser, 1 << 16)
+        // The caller splits the lines, so no byte ends a row.
+        csv_set_term_func(&self.parser) { _ in 0 }
+        csv_set_space_func(&self.parser) { $0 == 0x20 || $0 == 0x09 || $0 == 0x0D || $0 == 0x0A ? 1 : 0 }
     }
 
     deinit {

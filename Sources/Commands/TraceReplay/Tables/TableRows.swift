@@ -18,6 +18,8 @@ struct TableRows: Sequence, IteratorProtocol {
         var isHeader = false
         /// Whether a quote in the row is never closed, so that its cell has the rest of the file.
         var hasOpenQuote: Bool = false
+        /// Whether a quote is in the middle of a cell, which may have joined cells or cut the row.
+        var hasStrayQuote: Bool = false
         var hasSemicolons: Bool = false
 
         /// Whether at least two cells begin with a digit, which tells a row of data from a title or a prompt.
@@ -78,7 +80,9 @@ struct TableRows: Sequence, IteratorProtocol {
                 row.cells = self.alignedCells(text)
                 (self.position, self.line) = (text.endIndex + 1, line + 1)
             } else {
-                (row.cells, row.hasOpenQuote) = self.readCells(separator)
+                let quoting: RowQuoting
+                (row.cells, quoting) = self.readCells(separator)
+                (row.hasOpenQuote, row.hasStrayQuote) = (quoting == .open, quoting == .stray)
             }
             if row.cells.contains(where: { !$0.isEmpty }) { return row }
         }
@@ -114,7 +118,7 @@ struct TableRows: Sequence, IteratorProtocol {
     }
 
     /// Reads one line, and further ones while a quote is open.
-    private mutating func readCells(_ separator: UInt8) -> (cells: [String], hasOpenQuote: Bool) {
+    private mutating func readCells(_ separator: UInt8) -> (cells: [String], quoting: RowQuoting) {
         let start: Int = self.position
         var cells: [UnsafeBufferPointer<UInt8>] = []
         func split(_ row: ArraySlice<UInt8>) -> RowQuoting {
@@ -122,15 +126,15 @@ struct TableRows: Sequence, IteratorProtocol {
                 self.tables.split($0, at: separator, into: &cells)
             }
         }
-        var (isOpen, lineCount): (Bool, Int) = (false, 0)
+        var (quoting, lineCount): (RowQuoting, Int) = (.closed, 0)
         repeat {
             let text: ArraySlice<UInt8> = self.bytes[self.position...].prefix { $0 != Self.lineFeed }
-            isOpen = split(isOpen ? [UInt8(ascii: "\"")] + text : text) == .open
+            quoting = split(quoting == .open ? [UInt8(ascii: "\"")] + text : text)
             (self.position, lineCount) = (text.endIndex + 1, lineCount + 1)
-        } while isOpen && self.position < self.bytes.count
-        if lineCount > 1 { isOpen = split(self.bytes[start..<self.position - 1]) != .closed }
+        } while quoting == .open && self.position < self.bytes.count
+        if lineCount > 1 { quoting = split(self.bytes[start..<self.position - 1]) }
         self.line += lineCount
-        return (cells.map(Self.trimmed), isOpen)
+        return (cells.map(Self.trimmed), quoting)
     }
 
     private static func trimmed(_ cell: some Collection<UInt8>) -> String {

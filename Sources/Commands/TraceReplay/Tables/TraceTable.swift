@@ -27,7 +27,9 @@ package struct TraceTable {
             if row.hasOpenQuote { throw Self.openQuote(in: row, of: file) }
             guard row.cells.count >= width, row.cells[width...].allSatisfy(\.isEmpty) else {
                 throw TraceError(
-                    file: file, line: row.line, field: nil, found: "\(row.cells.count) fields",
+                    file: file, line: row.line, field: nil,
+                    found: "\(row.cells.count) fields"
+                        + (row.hasStrayQuote ? " and a quote in the middle of a cell" : ""),
                     expected: "\(width), as in the header")
             }
             self.rows.append(row)

@@ -19,7 +19,7 @@ public enum RowQuoting: Sendable {
 }
 
 extension CellSplitter {
-    /// Tries comma, semicolon, tab and vertical bar on a line that may be a table's header.
+    /// Tries tab, semicolon, comma and vertical bar on a line that may be a table's header.
     ///
     /// - Returns: The separator that gives at least two names, which `isKnown` accepts. Of several, the one that gives
     ///   the most names, and then the first.
@@ -28,7 +28,7 @@ extension CellSplitter {
     ) -> (separator: UInt8, names: [String])? {
         var best: (separator: UInt8, names: [String])?
         var cells: [Bytes] = []
-        for separator in ",;\t|".utf8 where line.contains(separator) {
+        for separator in "\t;,|".utf8 where line.contains(separator) {
             self.split(line, at: separator, into: &cells)
             let names: [String] = cells.map(\.text)
             if names.count > best?.names.count ?? 1, isKnown(names) { best = (separator, names) }

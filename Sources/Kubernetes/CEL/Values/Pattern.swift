@@ -19,12 +19,17 @@ package final class Pattern: @unchecked Sendable {
 
     /// How often `\p` and `\P` may occur. RE2 takes up to 0.5 ms for each, before it checks the size.
     private static let classLimit: Int = 32
+    /// The largest sum of all counts in braces. RE2 expands each repetition before it checks the size.
+    private static let repetitionLimit: Int = 20_000
 
     private let regex: OpaquePointer
 
     package init(_ text: String) throws(Problem) {
         guard zip(text.utf8, text.utf8.dropFirst()).count(where: { $0 == 0x5C && $1 | 0x20 == 0x70 }) <= Self.classLimit
         else { throw .unknown("a regular expression with too many Unicode classes") }
+        guard Self.repetitionCount(in: text) <= Self.repetitionLimit else {
+            throw .unknown("a regular expression that is too large")
+        }
         var regex: OpaquePointer = berth_regex_create(text, text.utf8.count, Self.maximumBytes)
         // Go also accepts named groups without the P, which RE2 does only since 2023.
         if berth_regex_error(regex) != nil, text.contains("(?<") {
@@ -39,6 +44,14 @@ package final class Pattern: @unchecked Sendable {
             throw .invalid(String(String(cString: error).prefix { $0 != ":" }))
         }
         self.regex = regex
+    }
+
+    /// At least the sum of the upper counts of all repetitions. RE2 itself refuses a count above 1,000.
+    private static func repetitionCount(in text: String) -> Int {
+        text.utf8.split(separator: UInt8(ascii: "{")).reduce(0) { sum, part in
+            let counts = part.prefix { "0123456789,".utf8.contains($0) }.split(separator: UInt8(ascii: ","))
+            return sum + min(counts.last.flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? 0, 1_000)
+        }
     }
 
     deinit { berth_regex_destroy(self.regex) }

@@ -26,6 +26,7 @@ package enum InputText {
     /// The text of a whole file.
     package static func decode(_ bytes: some Collection<UInt8>) throws(Problem) -> String {
         guard let text = String(bytes: bytes, encoding: self.declaresUTF16(bytes) ? .utf16 : .utf8) else {
+            if self.declaresUTF16(bytes) { throw Problem(found: "damaged UTF-16", expected: self.encodings) }
             try self.checkStart(of: bytes)
             let lines = bytes.split(separator: 0x0A, omittingEmptySubsequences: false)
             let line: Int = lines.prefix { String(validating: $0, as: UTF8.self) != nil }.count + 1
