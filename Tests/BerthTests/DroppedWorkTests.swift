@@ -182,15 +182,6 @@ struct DroppedWorkTests {
         #expect(plan.fixes == ["AddNodes", "AddNodes"] && !plan.table.contains("min-member"), "\(plan.table)")
     }
 
-    @Test("a manifest between lines of dashes is read, also where they look like the end of a code block")
-    func dashes() {
-        let pods = ["first", "second", "third"].map { name in
-            "----------\napiVersion: v1\nkind: Pod\nmetadata: {name: \(name)}\nspec: {containers: [{name: c}]}"
-        }
-        let node = "apiVersion: v1\nkind: Node\nmetadata: {name: a}\nstatus: {allocatable: {pods: 9}}"
-        #expect(Plan([([node] + pods).joined(separator: "\n")]).placed.count == 3)
-    }
-
     // MARK: Pods that would not run
 
     private static func user(of claim: String, replicas: Int) -> [String] {

@@ -21,17 +21,19 @@ public enum RowQuoting: Sendable {
 extension CellSplitter {
     /// Tries tab, semicolon, comma and vertical bar on a line that may be a table's header.
     ///
-    /// - Returns: The separator that gives at least two names, which `isKnown` accepts. Of several, the one that gives
-    ///   the most names, and then the first.
+    /// - Returns: The last separator whose names `isKnown` accepts, and that gives more names than one and than each
+    ///   separator before it. So the comma in `Time, UTC;requests` separates nothing.
     public func header(
         _ line: UnsafeBufferPointer<UInt8>, isKnown: ([String]) -> Bool
     ) -> (separator: UInt8, names: [String])? {
         var best: (separator: UInt8, names: [String])?
         var cells: [Bytes] = []
+        var mostNames: Int = 1
         for separator in "\t;,|".utf8 where line.contains(separator) {
             self.split(line, at: separator, into: &cells)
             let names: [String] = cells.map(\.text)
-            if names.count > best?.names.count ?? 1, isKnown(names) { best = (separator, names) }
+            if names.count > mostNames, isKnown(names) { best = (separator, names) }
+            mostNames = max(mostNames, names.count)
         }
         return best
     }
