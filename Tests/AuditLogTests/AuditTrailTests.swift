@@ -89,23 +89,26 @@ struct AuditTrailTests {
             { #"{"resource":{"type":"k8s_container"},"jsonPayload":"# + $0 + "}" },
             { "1764576000,\"" + $0.replacing("\"", with: "\"\"") + "\",berth\r" },
         ] as [@Sendable (String) -> String])
-    func wrapped(wrap: @Sendable (String) -> String) {
+    func wrapped(wrap: @Sendable (String) -> String) throws {
         let lines = Self.log(AuditChain(name: "c1"))
         let text = "starting\n" + lines.map { wrap($0.text) + "\n" }.joined()
-        let trail = AuditTrail(AuditLogReader.lines(in: Array(text.utf8)))
+        let trail = try AuditTrail(AuditLogReader.lines(in: Array(text.utf8)))
         #expect(trail.isWhole)
         #expect(trail.lines == lines)
         let utf16: [UInt8] =
             [0xff, 0xfe] + text.utf16.flatMap { unit -> [UInt8] in [UInt8(unit & 255), UInt8(unit >> 8)] }
-        #expect(AuditTrail(AuditLogReader.lines(in: utf16)).lines == lines)
+        #expect(try AuditTrail(AuditLogReader.lines(in: utf16)).lines == lines)
+        for mixed in [Array(text.utf8) + utf16, utf16 + Array(text.utf8)] {
+            #expect(throws: InputText.Problem.self) { try AuditLogReader.lines(in: mixed) }
+        }
     }
 
     @Test("an export as a single document is read too, with members in any order")
-    func document() {
+    func document() throws {
         let lines = Self.log(AuditChain(name: "c1"))
         let reordered = lines.map { line in JSONTree.object(line.members.reversed()) }
         let text = JSONTree.object([.init("events", .array(reordered.map { ["message": .string($0.text)] }))]).text
-        let trail = AuditTrail(AuditLogReader.lines(in: Array(text.utf8)))
+        let trail = try AuditTrail(AuditLogReader.lines(in: Array(text.utf8)))
         #expect(trail.isWhole && trail.chains[0].lineCount == 5)
     }
 

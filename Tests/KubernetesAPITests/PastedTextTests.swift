@@ -59,6 +59,7 @@ struct PastedTextTests {
         (node.utf8.flatMap { [$0, 0] }, "UTF-16 without a byte order mark"),
         ([0xff, 0xfe, 0, 0] + node.utf8.flatMap { [$0, 0, 0, 0] }, "UTF-32"),
         ([0xff, 0xfe] + node.utf8.flatMap { [$0, 0] } + [0, 0xdc, 10, 0], "damaged UTF-16"),
+        ([0xff, 0xfe] + node.utf8.flatMap { [$0, 0] } + Array((node + node).utf8), "UTF-8 and UTF-16 in one file"),
         (Array("\(node)# K".utf8) + [0xf6, 0x6c, 0x6e], "at line 5"),
         (Array(node.replacing("\n", with: "\r").utf8), "carriage return"),
         (Array("PK\u{3}\u{4}rest".utf8), "a ZIP archive"),

@@ -32,6 +32,7 @@ struct SavedTableTests {
         ["Requests; all regions", "From,2023-11-16", "Exported,03/04/2024", header] + rows,
         ["Traffic over time, by minute"] + ([header] + rows).map { $0.replacing(",", with: ";") },
         ["note,time,requests,latency_ms"] + rows.map { "a\rb," + $0.dropLast(2) },
+        [header, rows[0], "\u{feff}" + header, rows[1], rows[2]],
         [header, rows[0], header, rows[1], rows[2]],
         [header, rows[0] + #" 5" disk"#, rows[1], rows[2]],
         [",,,", header, ",,,", rows[0], #""","","","""#, "", rows[1], rows[2], ",,,"],

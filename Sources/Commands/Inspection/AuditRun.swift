@@ -25,13 +25,22 @@ package struct AuditRun {
             for path in paths {
                 for name in try InputFile.allPaths(at: path) {
                     self.progress("reading \(name)")
-                    lines += AuditLogReader.lines(in: try InputFile(readingFrom: name).bytes)
+                    lines += try Self.lines(inFileAt: name)
                 }
             }
         } catch {
             return .failed(.badInput, ["error: \(error)"])
         }
         return self.respond(to: lines, from: paths)
+    }
+
+    private static func lines(inFileAt path: String) throws(InputError) -> [JSONTree] {
+        let bytes: [UInt8] = try InputFile(readingFrom: path).bytes
+        do throws(InputText.Problem) {
+            return try AuditLogReader.lines(in: bytes)
+        } catch {
+            throw InputError(path: path, found: error.found, expected: error.expected)
+        }
     }
 
     func respond(to lines: [JSONTree], from paths: [String]) -> CommandResponse {

@@ -5,9 +5,8 @@ package enum AuditLogReader {
     /// The audit lines of one file, in order.
     ///
     /// - Complexity: O(*n*) for *n* bytes.
-    package static func lines(in file: [UInt8]) -> [JSONTree] {
-        // A log may have damaged lines of other programs, which must not hide the audit lines.
-        let bytes: [UInt8] = (try? InputText.decode(file)).map { Array($0.utf8) } ?? file
+    package static func lines(in file: [UInt8]) throws(InputText.Problem) -> [JSONTree] {
+        let bytes: [UInt8] = Array(try InputText.utf8(ofLog: file).trimmingPrefix([0xEF, 0xBB, 0xBF]))
         // An export that is a single document contains the lines as strings or objects.
         if let first = bytes.first(where: { $0 > 0x20 }), first == UInt8(ascii: "[") || first == UInt8(ascii: "{"),
             let document = bytes.withUnsafeBytes({ try? JSONDocument(parsing: $0) })

@@ -156,7 +156,8 @@ public struct TrafficReader {
     private mutating func readOne(_ whole: Bytes) throws(TrafficProblem) {
         self.lineNumber += 1
         var line = whole
-        if self.lineNumber == 1, line.starts(with: [0xEF, 0xBB, 0xBF]) { line = line.part(3, line.count) }
+        // Each of several joined files may begin with a byte order mark.
+        if line.starts(with: [0xEF, 0xBB, 0xBF]) { line = line.part(3, line.count) }
         line = line.trimmed
         // A JSON array with one object per line is read like JSON Lines.
         if self.splitter?.form == .json || self.splitter == nil {

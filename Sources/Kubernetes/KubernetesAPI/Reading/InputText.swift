@@ -11,6 +11,8 @@ package enum InputText {
 
     private static let encodings: String = "UTF-8, or UTF-16 with a byte order mark: save the file as UTF-8"
 
+    private static let mixedEncodings = Problem(
+        found: "UTF-8 and UTF-16 in one file", expected: "one encoding: save each part as UTF-8, and join them again")
     /// The first bytes of files that are not text, for the message.
     private static let formats: [(start: [UInt8], name: String)] = [
         ([0x50, 0x4B, 0x03, 0x04], "a ZIP archive or a spreadsheet"), ([0xD0, 0xCF, 0x11, 0xE0], "a spreadsheet"),
@@ -33,7 +35,28 @@ package enum InputText {
             throw Problem(found: "bytes that are not UTF-8 at line \(line)", expected: self.encodings)
         }
         try self.checkStart(of: text.utf8)
+        if self.declaresUTF16(bytes), self.hasLineOfASCII(bytes) { throw self.mixedEncodings }
         return text
+    }
+
+    /// The UTF-8 of a log, in which damaged lines of other programs must not hide the rest.
+    package static func utf8(ofLog bytes: [UInt8]) throws(Problem) -> [UInt8] {
+        if self.declaresUTF16(bytes) { return Array(try self.decode(bytes).utf8) }
+        // A log that was truncated while a program wrote to it begins with zeros.
+        try self.checkStart(of: bytes.drop { $0 == 0 })
+        if bytes.contains(0), bytes.contains(Array("{\0\"\0".utf8)) { throw self.mixedEncodings }
+        return bytes
+    }
+
+    /// Whether UTF-8 was joined to UTF-16. It would decode without an error, as Chinese letters.
+    private static func hasLineOfASCII(_ bytes: some Collection<UInt8>) -> Bool {
+        var (length, endsLine): (Int, Bool) = (0, false)
+        for byte in bytes {
+            if endsLine, byte != 0 { return true }
+            length = (0x09..<0x7F).contains(byte) ? length + 1 : 0
+            endsLine = byte == 0x0A && length > 32
+        }
+        return endsLine
     }
 
     /// Refuses a file whose first bytes show that it is not UTF-8 text. This is for readers that check the rest
