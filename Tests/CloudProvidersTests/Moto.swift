@@ -84,5 +84,6 @@ struct Moto: Sendable {
 }
 
 /// All tests that use moto. They run one at a time because they share the proxy's rules.
-@Suite("Against moto", .enabled(if: Moto.isThere, "e2e/aws/aws.sh starts moto and sets BERTH_MOTO_ENDPOINT"), .serialized)
+@Suite(
+    "Against moto", .enabled(if: Moto.isThere, "e2e/aws/aws.sh starts moto and sets BERTH_MOTO_ENDPOINT"), .serialized)
 struct MotoTests {}
