@@ -144,8 +144,8 @@ extension Controller {
         } ?? .success(())
     }
 
-    /// The pod's class, or one with the same value if the pod or its class does not exist. Quotas often keep the classes
-    /// of the system from other namespaces.
+    /// The pod's class, or one with the same value if the pod or its class does not exist. It is never a system
+    /// class, because a quota often allows those only in some namespaces.
     private func priorityClass(of pod: PodState) -> String? {
         let classes: [ManifestObject] = self.paths.filter { $0.plural == "priorityclasses" }.flatMap(self.cache.objects)
         let names: [String] = classes.filter { $0.value["value"]?.integer == Int64(pod.priority) }.map(\.key.name)
