@@ -39,7 +39,7 @@ struct ProtectionTableTests {
 
     @Test("the manual lists the moves that each obstacle prevents")
     func obstacles() throws {
-        let names: [String] = ["emptying", "cheaper node", "at a limit", "for a gang", "off spot", "drift", "drain"]
+        let names: [String] = ["emptying", "cheaper node", "for a gang", "off spot", "drift", "drain"]
         let expected: [String] = MoveObstacle.Kind.allCases.map { obstacle in
             self.text(names) { (purpose: MovePurpose) in purpose.respects.contains(obstacle) }
         }

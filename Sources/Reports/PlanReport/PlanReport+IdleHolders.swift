@@ -30,6 +30,7 @@ extension PlanReport {
             "see kubectl logs -n \(holder.pod.namespace) \(holder.pod.name) -c \(container), and correct or delete "
                 + workload
         case .awaitsOwnPods: "run fewer drivers at once, or request no GPU for them"
+        case .lacksMembers: "see why the gang's other pods are missing or pending, or delete the gang"
         case .finished:
             "delete the pod. As init containers with restartPolicy: Always, its sidecars would end with the work"
         case .jobEnded(let job), .jobFailed(let job): "delete \(job), or let it clean up its pods"
@@ -109,6 +110,7 @@ extension Stall.Cause {
         case .finished: "ContainerFinished"
         case .jobEnded, .jobFailed: "JobEnded"
         case .awaitsOwnPods: "AwaitsOwnPods"
+        case .lacksMembers: "LacksMembers"
         case .launcherPending: "LauncherPending"
         }
     }
@@ -122,7 +124,8 @@ extension Stall.Cause {
         case .finished(let container): "keeps running although its container \(container) has ended"
         case .jobEnded(let job): "keeps running although \(job) has ended"
         case .jobFailed(let job): "keeps running although \(job) has failed"
-        case .notAdmitted, .starting, .cannotStart, .awaitsOwnPods, .launcherPending: self.anonymousPredicate
+        case .notAdmitted, .starting, .cannotStart, .awaitsOwnPods, .lacksMembers, .launcherPending:
+            self.anonymousPredicate
         }
     }
 
@@ -136,6 +139,7 @@ extension Stall.Cause {
         case .finished: "keeps running although its work has ended"
         case .jobEnded, .jobFailed: "keeps running although its job has ended"
         case .awaitsOwnPods: "is a driver that waits for its own pods"
+        case .lacksMembers: "has too few other members to work with"
         case .launcherPending: "is the launcher and has no node"
         }
     }

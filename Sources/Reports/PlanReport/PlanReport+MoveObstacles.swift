@@ -53,6 +53,9 @@ extension MoveObstacle {
         case .keptNode: "a node of its workload has an annotation that forbids disruption"
         case .whenEmpty: "its pool scales down empty nodes only (consolidation: whenEmpty)"
         case .poolBudget: "a disruption budget of its pool allows too few nodes to be disrupted"
+        case .poolLimit:
+            "Berth buys a new node before it moves work, and a limit of the pool has no room for both nodes; "
+                + "raise that limit by one node"
         case .quota:
             "a ResourceQuota of its namespace has no room for its successor, so other pods could take its place"
         case .rest(let end): "its workload has been moved, and rests until \(WaitText.time(end))"

@@ -34,10 +34,6 @@ struct LaunchMatching {
     /// The pods without a place. The next is last.
     private var unmatched: [StandIn.Workload: [PlannedWork.Kind: [PodState]]] = [:]
     private var matched: [NodeName: Counts] = [:]
-    /// For each gang that has lost machines to other work: whether it can get new ones for all of them.
-    private var canRecover: [StandIn.Workload: Bool] = [:]
-    /// By pool: how many new machines those gangs need.
-    private var lostCounts: [String: Int] = [:]
     private let earlyNodes: [String: [NodeName]]
     private let lateTokens: Set<String>
 
@@ -53,7 +49,7 @@ struct LaunchMatching {
         var (groups, positions): ([[Launch]], [NodeOffering.ID: Int]) = ([], [:])
         let launches: [Launch] = view.launches.table.holdingTokens.compactMap { view.launches[$0] }
         // A node group does not say for which request it has added a node.
-        let shared: Set<String> = Self.swappedTokens(among: launches, view).union(
+        let shared: Set<String> = Set(
             launches.map(\.claim).filter { view.templates.pool(named: $0.pool)?.reusesLeavingNodes == true }.map(
                 \.token))
         self.lateTokens = Self.lateTokens(among: launches, shared: shared, view)
@@ -73,31 +69,9 @@ struct LaunchMatching {
         for group in groups where !self.match(group) { self.endedTokens += group.map(\.claim.token) }
     }
 
-    /// Whether pods of the workload need devices, and have no place, or need a machine in place of a lost one.
+    /// Whether pods of the workload need devices, and have no place.
     func lacksPlaces(for workload: StandIn.Workload) -> Bool {
-        self.canRecover[workload] == true
-            || self.unmatched[workload]?.contains { $0.key.thousandths > 0 && !$0.value.isEmpty } ?? false
-    }
-
-    /// The launches whose work runs on a machine of an equal launch, and those launches. That happens if a node is ready
-    /// before the provider has named the machines.
-    private static func swappedTokens(among launches: [Launch], _ view: ClusterView) -> Set<String> {
-        guard launches.count > 1 else { return [] }
-        var buyers: [NodeOffering.ID: [StandIn.Workload: Set<String>]] = [:]
-        for claim in launches.map(\.claim) {
-            for kind in claim.work.flatMap(\.podCounts.keys) {
-                buyers[claim.offeringID, default: [:]][kind.workload, default: []].insert(claim.token)
-            }
-        }
-        return launches.map(\.claim).reduce(into: []) { swapped, claim in
-            let nodes: [NodeName] = claim.machines.compactMap { view.cluster.nodeByMachine[$0.id] }
-            for pod in nodes.flatMap(view.workPods) where pod.state.usesDevices {
-                guard let tokens = buyers[claim.offeringID]?[view.workload(of: pod.state)],
-                    !tokens.contains(claim.token)
-                else { continue }
-                swapped.formUnion(tokens.union([claim.token]))
-            }
-        }
+        self.unmatched[workload]?.contains { $0.key.thousandths > 0 && !$0.value.isEmpty } ?? false
     }
 
     /// The launches past their deadline that wait for no other launch.
@@ -134,8 +108,7 @@ struct LaunchMatching {
         }
         let slots: [Slot] = launches.flatMap(self.slots).sorted { rank($0) < rank($1) }
         let before: Int = self.places.count
-        let lost: [PlannedWork] = self.divide(work.joined().filter { $0.freeNode == nil }, among: slots)
-        self.noteIncompleteGangs(in: lost, of: launches[0].claim)
+        self.divide(work.joined().filter { $0.freeNode == nil }, among: slots)
         // An order may wait in a cloud's queue for days. No free node idles for so long.
         for entry in zip(launches, work).flatMap({ self.isLate($0) ? [] : $1 }) {
             guard let node = entry.freeNode, self.isUsable(node) else { continue }
@@ -143,16 +116,6 @@ struct LaunchMatching {
         }
         return launches.contains(where: \.isUnderWay) || self.places.count > before
             || slots.contains { self.view.workPods(on: $0.node).isEmpty }
-    }
-
-    /// - Parameter lost: One entry for each machine.
-    private mutating func noteIncompleteGangs(in lost: [PlannedWork], of claim: LaunchClaim) {
-        let gangs: [[StandIn.Workload]] = lost.map { $0.podCounts.keys.map(\.workload).filter { $0.gang != nil } }
-        let count: Int = gangs.count { !$0.isEmpty }
-        guard count > 0 else { return }
-        let hasRoom: Bool = self.buyableCount(like: claim) >= self.lostCounts[claim.pool, default: 0] + count
-        if hasRoom { self.lostCounts[claim.pool, default: 0] += count }
-        for gang in gangs.joined() { self.canRecover[gang] = hasRoom && self.canRecover[gang] != false }
     }
 
     /// The claims of earlier releases name only a gang. Its members are then spread evenly.
@@ -166,8 +129,7 @@ struct LaunchMatching {
         return [PlannedWork(Dictionary(uniqueKeysWithValues: counts), machineCount: claim.count)]
     }
 
-    /// - Returns: The planned work of each machine that other work has taken.
-    private mutating func divide(_ planned: [PlannedWork], among slots: [Slot]) -> [PlannedWork] {
+    private mutating func divide(_ planned: [PlannedWork], among slots: [Slot]) {
         var work: [PlannedWork] = planned
         var entries: [PlannedWork.Kind: [Int]] = [:]
         for index in work.indices {
@@ -192,15 +154,12 @@ struct LaunchMatching {
             }
         }
         var open: ArraySlice<Slot> = (empty + taken)[...]
-        var lost: [PlannedWork] = []
         for entry in work {
             for _ in 0..<entry.machineCount {
                 guard let slot = open.first, self.fill(slot, with: entry.podCounts) else { break }
-                if open.count <= taken.count { lost.append(entry) }
                 open.removeFirst()
             }
         }
-        return lost
     }
 
     /// - Returns: Whether a pod has got a place.
@@ -249,15 +208,6 @@ struct LaunchMatching {
     }
 
     // MARK: Machines
-
-    private func buyableCount(like claim: LaunchClaim) -> Int {
-        guard !self.view.isPaused,
-            !self.view.launches.backoff.blocked(atSeconds: self.view.now.seconds).contains(claim.offeringID),
-            let pool = self.view.countedPools.first(where: { $0.name == claim.pool }),
-            let offering = pool.offerings.first(where: { $0.key == claim.offering })
-        else { return 0 }
-        return min(pool.headroom, pool.availableCount(of: offering))
-    }
 
     private func hasDevices(_ name: NodeName) -> Bool {
         let node: NodeState? = (self.futureNodes ?? self.view.nodes)[name]

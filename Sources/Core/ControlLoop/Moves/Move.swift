@@ -6,7 +6,7 @@ struct Move: Sendable {
     let places: [Assignment]
     /// The nodes that are given up afterwards.
     var nodes: [NodeName] = []
-    /// Pods whose successors get a node that is bought later, by Berth or by another autoscaler.
+    /// Pods whose successors get a node from another autoscaler.
     var unplaced: [PodKey] = []
     /// Set if the purpose is a gang.
     var room: GangMove?

@@ -86,7 +86,29 @@ struct MoveCandidates {
             if pod.group != nil || pod.replica != nil && obstacle != .keptNode { shared[workload] = obstacle }
             obstacles[pod.key] = obstacle
         }
+        for pod in self.podsKeptByLimit() where obstacles[pod] == nil { obstacles[pod] = .poolLimit }
         return obstacles
+    }
+
+    private func podsKeptByLimit() -> [PodKey] {
+        let pools: [NodePool] = self.view.countedPools
+        let full: Set<String?> = Set(
+            pools.filter { pool in pool.headroom <= 0 || pool.offerings.contains { pool.countWithinLimits($0) <= 0 } }
+                .map(\.name))
+        guard !full.isEmpty else { return [] }
+        // The limit counts the nodes that have been bought for a move.
+        var seen: Set<NodeName> = Set(
+            self.view.launches.all.filter(self.view.awaitsMove).compactMap(\.claim.replaces).flatMap(
+                self.view.nodesRestarting))
+        return (self.view.driftedNodes.map(\.name) + self.view.nodesWithCheaperOfferings).flatMap { name -> [PodKey] in
+            guard !seen.contains(name), full.contains(self.view.nodes[name].flatMap(self.view.claim)?.pool) else {
+                return []
+            }
+            let nodes: [NodeName] = self.view.nodesRestarting(with: name)
+            seen.formUnion(nodes)
+            return self.view.isKeptByLimit(on: name, in: pools)
+                ? nodes.flatMap(self.view.workPods).map(\.state.key) : []
+        }
     }
 
     private func protection(of pods: [PodState], for purpose: MovePurpose) -> MoveObstacle? {

@@ -44,11 +44,9 @@ struct Moves: Sendable {
                 forMillis: view.configuration.restMillis)
             holds.keep(move.places, view)
             return evict { _ in .consolidated(node) }
-        case .cheaperNodes, .cheaperNodeAtLimit, .drift:
-            let replacement: Replacement = Replacement(
-                end: view.now + Replacement.millis, hasNewNodes: move.unplaced.isEmpty)
+        case .cheaperNodes, .drift:
+            let replacement: Replacement = Replacement(end: view.now + Replacement.millis)
             for node in move.nodes { nodes.replace(node, replacement) }
-            pause(view.stayingPods(move.unplaced), forMillis: view.configuration.restMillis)
             holds.keep(move.places, view)
             return [.requestCycle]
         case .gang:
@@ -137,17 +135,6 @@ struct Moves: Sendable {
         }
     }
 
-    /// Cancels the replacements whose replicas have lost their places before their first turn. The replicas can
-    /// then move to an idle node before Berth gives that node back.
-    static func surveyDestinations(_ holds: Holds, _ view: ClusterView) -> [Proposal] {
-        view.scaleDowns.steps.sorted { $0.key < $1.key }.compactMap { name, step in
-            guard case .replaced(let replacement) = step, !replacement.hasBegun,
-                !Self.destinationsFit(for: Replacement.eviction(from: name, view), holds, view)
-            else { return nil }
-            return .cancelMove(name)
-        }
-    }
-
     /// Whether the pods move only to save money, and could as well stay.
     private static func isSaving(_ reason: EvictionReason, _ pods: [PodState], _ view: ClusterView) -> Bool {
         if case .consolidated = reason { return true }
@@ -186,7 +173,7 @@ struct Moves: Sendable {
                 nodes.empty(node.name, emptying)
                 if case .isDone = progress { self.emptying.state.succeeded() }
             } else if case .replaced(var replacement)? = nodes[node.name] {
-                progress = replacement.advance(on: node, besides: evictions, &holds, view)
+                progress = replacement.advance(on: node, besides: evictions, holds, view)
                 nodes.replace(node.name, replacement)
             }
             switch progress {

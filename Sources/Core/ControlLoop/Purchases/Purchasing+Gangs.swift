@@ -24,23 +24,6 @@ extension Purchasing {
         return min(purchase.nodeCount, max(1, (missing + membersPerNode - 1) / membersPerNode))
     }
 
-    /// The gangs that a limit keeps from the nodes that they lack, with the tokens of their launches. They cannot use the
-    /// machines that they have got, so the purchases for other pods may be needless.
-    static func strandedGangs(by purchases: PurchasePlan, _ view: ClusterView) -> [PodGroupKey: [String]] {
-        // During a back-off, a gang may only be waiting for an offering that is within the limits.
-        guard !purchases.purchases.isEmpty, !view.launches.table.holdingTokens.isEmpty,
-            view.launches.backoff.blocked(atSeconds: view.now.seconds).isEmpty
-        else { return [:] }
-        let limited: [PodKey] = purchases.unserved.filter(\.isHeldByLimit).map(\.pod)
-        let gangs: Set<PodGroupKey> = Set(view.stayingPods(limited).compactMap(view.gangs.gang))
-            .subtracting(purchases.purchases.compactMap(\.group))
-        let holding: [LaunchClaim] = view.launches.table.holdingTokens.compactMap { view.launches[$0]?.claim }
-        return gangs.reduce(into: [:]) { stranded, gang in
-            let own: [LaunchClaim] = holding.filter { $0.plans(.gang(gang)) }
-            if !own.isEmpty, !own.contains(where: { $0.phase == .launching }) { stranded[gang] = own.map(\.token) }
-        }
-    }
-
     /// See `CapacityPlanner.nodePrices`.
     static func nodePrices(_ view: ClusterView) -> [NodeName: Int64] {
         let shrinking: Set<String> = Set(view.countedPools.filter { $0.nodeCount > $0.minNodes }.map(\.name))

@@ -80,14 +80,6 @@ struct Purchasing: Sendable {
     ) throws(RefusedPlan) -> (purchases: PurchasePlan, proposals: [Proposal]) {
         var proposals: [Proposal] = []
         var purchases = try self.bestPurchases(for: outlook.plan, outlook.future, view)
-        let stranded: [PodGroupKey: [String]] = Self.strandedGangs(by: purchases, view)
-        if let later = outlook.future.endingLaunchHolds(of: Set(stranded.keys)) {
-            let fewer: PurchasePlan = try self.bestPurchases(for: try later.trial.plan(), later, view)
-            if fewer.unserved.count <= purchases.unserved.count, Self.nodeCount(fewer) < Self.nodeCount(purchases) {
-                proposals.append(.endHolds(tokens: stranded.values.joined().sorted()))
-                purchases = fewer
-            }
-        }
         if let (gang, moved) = try Self.move(insteadOf: purchases, present.plan, present.snapshot, view) {
             proposals.append(.moveGang(gang))
             purchases = moved
@@ -104,8 +96,6 @@ struct Purchasing: Sendable {
         }
         return (purchases, proposals)
     }
-
-    private static func nodeCount(_ plan: PurchasePlan) -> Int { plan.purchases.reduce(0) { $0 + $1.nodeCount } }
 
     static func planner(for pending: [PendingPod], _ view: ClusterView) -> CapacityPlanner {
         var planner = CapacityPlanner(interruptions: view.configuration.interruptions)

@@ -13,11 +13,7 @@ struct LostReplicas: Sendable {
         else { return }
         // A moved replica has a place, and a borrower returns to the queue.
         let cause: EvictionCause? = view.decisions.evictions[pod.state.key].map(view.cause)
-        var hasPlace: Bool = cause == .move
-        if case .replaced(let move)? = pod.state.node.flatMap({ view.scaleDowns[$0] }), !move.hasNewNodes {
-            hasPlace = false
-        }
-        guard !hasPlace, cause != .guarantee else { return }
+        guard cause != .move, cause != .guarantee else { return }
         let count: Int =
             self.services[service]?.replicaCount
             ?? view.cluster.pods(of: service).count {

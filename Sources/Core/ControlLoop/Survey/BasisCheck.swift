@@ -31,7 +31,7 @@ struct BasisCheck {
         case .buyReplacement(_, let offering, _): self.mayBuy && !self.blocked.contains(offering)
         case .drain(let node, _), .beginEmptying(let node): self.mayGiveUp(node, view)
         case .move(let move): move.nodes.allSatisfy { self.mayGiveUp($0, view) }
-        case .confirmLaunch, .dropLaunch, .endHolds, .retryUnusableOfferings, .noteIdle, .keep, .cancelMove,
+        case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelMove,
             .postponeNotices, .answer, .moveGang, .evict, .cleanUp:
             true
         }

@@ -71,10 +71,6 @@ extension ClusterView {
             if case .notStarted? = reasons.values.first {
                 grounds.rules += keys.map { self.pods[$0]?.state.stall?.isBeforeStart ?? false }
             }
-        case .endHolds(let tokens):
-            for machine in tokens.compactMap({ self.launches[$0] }).flatMap(\.claim.machines) {
-                if let node = self.cluster.nodeByMachine[machine.id] { self.addWithPods(node, to: &grounds) }
-            }
         // Each of these proposals is either harmless when stale, or checked again when it is applied.
         case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelMove, .postponeNotices,
             .cleanUp:
@@ -170,7 +166,7 @@ extension Proposal {
         switch self {
         case .buy(let purchase, _): purchase.pods
         case .confirmLaunch(_, let pods), .evict(_, _, let pods): pods
-        case .buyReplacement, .dropLaunch, .endHolds, .retryUnusableOfferings, .noteIdle, .drain, .keep, .beginEmptying,
+        case .buyReplacement, .dropLaunch, .retryUnusableOfferings, .noteIdle, .drain, .keep, .beginEmptying,
             .cancelMove, .move, .postponeNotices, .answer, .moveGang, .cleanUp:
             []
         }

@@ -114,9 +114,6 @@ extension ControlLoop {
                 self.poolView)
         case .confirmLaunch(let token, _): self.launches.note(token, isWanted: true)
         case .dropLaunch(let token): self.launches.note(token, isWanted: false)
-        case .endHolds(let tokens):
-            self.launches.endHolds(of: tokens)
-            self.outbox.requestCycle()
         case .retryUnusableOfferings: self.launches.retryUnusable(after: self.templates.revisions)
         case .noteIdle(let idle): self.scaleDowns.noteIdle(idle, self.view)
         case .drain(let node, _): self.scaleDowns.drain(node)

@@ -173,7 +173,6 @@ private struct Draft {
 
         // 5. Move pods off expiring and drained nodes, anchors off spot, and other pods off under-used nodes and to
         // cheaper ones.
-        self.add(Moves.surveyDestinations(self.loop.holds, self.view))
         self.add(ExpiryTurns.survey(outlook, self.view))
         let drained: [Move] = try drains.moves(outlook, plan, snapshot, self.view)
         self.add(drained.map(Proposal.move))
@@ -184,7 +183,7 @@ private struct Draft {
         self.add(try self.loop.moves.emptying.survey(plan, snapshot, besides: reserved, isBuying: isBuying, self.view))
         self.add(
             try self.loop.moves.replacements.survey(
-                plan, snapshot, besides: reserved, fallbacks: fallbacks, isNews: isNews, self.view))
+                plan, snapshot, besides: reserved, isNews: isNews, self.view))
 
         var decision = outlook.decision(purchases, self.view)
         decision.podsWithoutDestination = drains.pods.subtracting(drained.flatMap(\.pods))

@@ -92,18 +92,6 @@ struct FutureCluster {
         self.trial = trial
     }
 
-    /// The cluster once the holds of these gangs on their bought nodes have ended. Nil if they have none.
-    func endingLaunchHolds(of gangs: Set<PodGroupKey>) -> FutureCluster? {
-        guard !gangs.isEmpty else { return nil }
-        var later: FutureCluster = self
-        later.trial.pods.removeAll {
-            $0.standIn?.cause == .newNodes && $0.standIn?.workload.gang.map(gangs.contains) == true
-        }
-        guard later.trial.pods.count < self.trial.pods.count else { return nil }
-        later.snapshot = later.trial.snapshot
-        return later
-    }
-
     /// Keeps the pods that have yet to move off the places of earlier moves. Any pod of a controller may take its stand-ins'
     /// places, so those that no waiting pod needs get a controller of their own.
     private static func closeKeptPlaces(among pods: inout [PodState], to moves: Set<PodKey>) {

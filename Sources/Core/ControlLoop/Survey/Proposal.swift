@@ -15,8 +15,6 @@ enum Proposal: Sendable {
     /// - Parameter pods: The pods that wait for the launch; empty if it is needed without any.
     case confirmLaunch(token: String, pods: [PodKey])
     case dropLaunch(token: String)
-    /// Opens the machines of these launches to all work.
-    case endHolds(tokens: [String])
     /// Ends the back-off of offerings with unusable nodes whose pool has changed.
     case retryUnusableOfferings
 
@@ -63,7 +61,7 @@ extension Proposal {
         switch self {
         case .drain, .beginEmptying: true
         case .move(let move): !move.nodes.isEmpty
-        case .buy, .buyReplacement, .confirmLaunch, .dropLaunch, .endHolds, .retryUnusableOfferings, .noteIdle, .keep,
+        case .buy, .buyReplacement, .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep,
             .cancelMove, .postponeNotices, .answer, .moveGang, .evict, .cleanUp:
             false
         }

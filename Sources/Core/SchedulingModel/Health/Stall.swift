@@ -10,6 +10,8 @@ package struct Stall: Hashable, Sendable {
         case initializing(container: String)
         /// The pod has created other pods, such as Spark's executors, and none of them has a node.
         case awaitsOwnPods
+        /// The pod's gang is below its minimum, and Berth does not restart it.
+        case lacksMembers
         /// The pod is an MPI launcher without a node. Its workers hold the devices.
         case launcherPending
         /// The container with the devices has ended, and another container keeps the pod running.
@@ -45,7 +47,8 @@ package struct Stall: Hashable, Sendable {
         switch self.cause {
         case .notAdmitted: .max
         case .starting, .initializing: self.sinceSeconds.addingSaturated(1800)
-        case .awaitsOwnPods, .launcherPending, .finished, .initCrashLoop, .crashLoop, .cannotStart, .jobEnded,
+        case .awaitsOwnPods, .lacksMembers, .launcherPending, .finished, .initCrashLoop, .crashLoop, .cannotStart,
+            .jobEnded,
             .jobFailed:
             self.sinceSeconds.addingSaturated(120)
         }
@@ -55,7 +58,9 @@ package struct Stall: Hashable, Sendable {
     package var isBeforeStart: Bool {
         switch self.cause {
         case .starting, .initializing, .initCrashLoop, .cannotStart: !self.hasRun
-        case .notAdmitted, .awaitsOwnPods, .launcherPending, .finished, .crashLoop, .jobEnded, .jobFailed: false
+        case .notAdmitted, .awaitsOwnPods, .lacksMembers, .launcherPending, .finished, .crashLoop, .jobEnded,
+            .jobFailed:
+            false
         }
     }
 }

@@ -16,6 +16,8 @@ package enum MoveObstacle: Hashable, Sendable {
     /// The node's pool scales down only empty nodes.
     case whenEmpty
     case poolBudget
+    /// Berth buys the new nodes before a move, and a limit has no room for them beside the present ones.
+    case poolLimit
     /// A ResourceQuota has no room for the successors beside the pods, so other pods could take theirs.
     case quota
     /// The work has been moved. The time is in seconds since 1970.
@@ -28,8 +30,6 @@ package enum MoveObstacle: Hashable, Sendable {
 package enum MovePurpose: String, CaseIterable, Sendable {
     case emptying
     case cheaperNodes
-    /// A replica leaves before its cheaper node is bought, because a limit has no room for both nodes.
-    case cheaperNodeAtLimit
     case gang
     case offSpot
     case drift
@@ -40,7 +40,7 @@ package enum MovePurpose: String, CaseIterable, Sendable {
     package var respects: [MoveObstacle.Kind] {
         switch self {
         case .emptying, .cheaperNodes, .drift: [.protection, .keptNode, .poolBudget, .quota, .rest]
-        case .cheaperNodeAtLimit, .gang: MoveObstacle.Kind.allCases
+        case .gang: MoveObstacle.Kind.allCases
         case .drain: [.protection, .keptNode, .quota, .otherScheduler]
         case .offSpot: [.protection, .keptNode, .poolBudget, .rest, .otherScheduler]
         }

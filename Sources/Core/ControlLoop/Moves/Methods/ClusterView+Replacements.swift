@@ -121,20 +121,21 @@ extension ClusterView {
         return areUsable && nodes.count >= claim.minCount ? nodes : nil
     }
 
-    /// An idle node of the offering that is not `needed`, and that its pool keeps neither for its minimum nor as a warm
-    /// node.
-    func surplusNode(of offering: NodeOffering.ID, besides needed: Set<NodeName>) -> NodeName? {
-        let idle: [NodeState] = self.scaleDowns.idleSince.keys.sorted().compactMap { self.nodes[$0] }.filter {
-            self.claim(of: $0)?.pool == offering.pool && self.scaleDowns[$0.name] == nil
-                && self.interrupted.notices[$0.name] == nil && !$0.isClosed && !needed.contains($0.name)
+    /// Whether the work on the bought node would get new nodes, if its pool's limits had room for them beside the present ones.
+    ///
+    /// - Parameter pools: See `countedPools`.
+    func isKeptByLimit(on name: NodeName, in pools: [NodePool]) -> Bool {
+        guard let workload = self.workload(on: name) else { return false }
+        var others: [NodePool] = pools
+        for (node, offering) in workload.bought {
+            if let pool = others.firstIndex(where: { $0.name == node.pool }) {
+                others.remove(offering, fromPoolAt: pool)
+            }
         }
-        guard !idle.isEmpty, let pool = self.poolsWithoutLeaving.first(where: { $0.name == offering.pool }),
-            idle.count > pool.warmNodes, pool.nodeCount > pool.minNodes
-        else { return nil }
-        return idle.first {
-            self.claim(of: $0)?.offeringID == offering && !$0.isDrifted && $0.departure.seconds == nil
-        }?
-        .name
+        let planner: ReplacementPlanner = ReplacementPlanner(interruptions: self.configuration.interruptions)
+        return planner.offers(for: workload, pools: pools, leaving: self.leavingCounts, atSeconds: self.wallSeconds)
+            .isEmpty
+            && !planner.offers(for: workload, pools: others, atSeconds: self.wallSeconds).isEmpty
     }
 }
 

@@ -7,8 +7,6 @@ import SchedulingModel
 /// 1. Berth buys the new nodes in one launch, whose claim names one of the old nodes. `Holds` keeps them for the work.
 /// 2. When all have joined and the pods still fit, the move is proposed.
 ///
-/// An idle node of the same offering serves in place of a single new one.
-///
 /// This type changes only in surveys.
 struct Replacements: Sendable {
     /// When a replacement may next pay without any event.
@@ -36,10 +34,9 @@ struct Replacements: Sendable {
 
     /// - Parameters:
     ///   - reserved: Nodes that other pods will need. They are not replaced.
-    ///   - fallbacks: Idle nodes that waiting pods may yet need. No work moves there.
     ///   - isNews: Whether the cluster may have changed since the last survey.
     mutating func survey(
-        _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, fallbacks: Set<NodeName>,
+        _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>,
         isNews: Bool, _ view: ClusterView
     ) throws(RefusedPlan) -> [Proposal] {
         self.pauseEnds = self.pauseEnds.filter { $0.value > view.now }
@@ -47,7 +44,7 @@ struct Replacements: Sendable {
         self.worthRetrying = Set(self.pauseEnds.keys.filter { isNews || self.worthRetrying.contains($0) })
         self.nextSurvey = nil
         guard view.launches.areListed(view.templates.pools) else { return [] }
-        var trials = Trials(plan: plan, snapshot: snapshot, fallbacks: fallbacks, view: view)
+        var trials = Trials(plan: plan, snapshot: snapshot, view: view)
         let awaiting = view.launches.all.filter(view.awaitsMove)
         let moves = try awaiting.filter { !$0.isUnderWay }.map { launch throws(RefusedPlan) in
             try self.move(to: launch.claim, &trials)
@@ -60,8 +57,7 @@ struct Replacements: Sendable {
         return try moves.compactMap(\.self) + self.purchases(atMost: room, besides: reserved.union(busy), busy, &trials)
     }
 
-    /// The move to the nodes of a launch, if all are there and the pods may still move. Returns a move to an
-    /// idle node if the pods no longer fit there.
+    /// The move to the nodes of a launch, if all are there and the pods may still move.
     private mutating func move(to claim: LaunchClaim, _ trials: inout Trials) throws(RefusedPlan) -> Proposal? {
         let view = trials.view
         guard let new = view.readyNodes(of: claim),
@@ -72,7 +68,6 @@ struct Replacements: Sendable {
         var trial: Trial = trials.settled()
         trial.openForMove(Set(new + workload.staying.keys))
         guard let places = try trials.planner.places(of: workload, onto: new.compactMap(trials.node), in: trial) else {
-            if let move = try trials.move(workload, toIdleNodeOf: claim.offeringID) { return .move(move) }
             // The nodes are not as expected, and the next ones would not be either. Only capacity for anchors may return soon.
             self.pauseEnds[workload.bought[0].node.name] =
                 view.now + (workload.anchorNodes.isEmpty ? view.configuration.restMillis : Self.pauseMillis)
@@ -124,11 +119,6 @@ struct Replacements: Sendable {
             let offers: [ReplacementPlanner.Offer] = trials.offers(
                 for: &workload, pools, leaving, atSeconds: view.wallSeconds)
             guard !offers.isEmpty else {
-                if !workload.isDrifted, candidates.going.isEmpty, leaving.values.allSatisfy({ $0 == 0 }),
-                    let move = try self.moveAtLimit(of: workload, pools, candidates, &trials)
-                {
-                    return [.move(move)]
-                }
                 // Look again if the move will pay within half the period over which savings are counted.
                 let later = view.wallSeconds + view.configuration.restMillis / 2000
                 let isYoung = !trials.offers(for: &workload, pools, leaving, atSeconds: later).isEmpty
@@ -166,53 +156,12 @@ struct Replacements: Sendable {
                 self.pause(first, of: workload, until: view.now + Self.pauseMillis, view)
                 continue
             }
-            if let move = try trials.move(workload, toIdleNodeOf: offer.offering.id) {
-                self.look(at: view.now + view.configuration.settleMillis)
-                return proposals + [.move(move)]
-            }
             proposals.append(
                 .buyReplacement(of: first, offer.offering.id, count: (offer.minCount ?? offer.count)...offer.count))
             pools.add(offer.count, of: offer.offering, toPoolAt: pool)
             expectMove(off: nodes)
         }
         return proposals
-    }
-
-    /// If a limit has room for the cheaper node only without the present one, one of several replicas goes first. Its
-    /// successor then waits for a purchase like any other pod, so no other pod may be waiting for one.
-    private mutating func moveAtLimit(
-        of workload: ReplacementPlanner.Workload, _ counted: [NodePool], _ candidates: MoveCandidates,
-        _ trials: inout Trials
-    ) throws(RefusedPlan) -> Move? {
-        let (view, services) = (trials.view, Set(workload.pods.compactMap(\.replica?.service)))
-        guard services.count == workload.pods.count, trials.plan.queue.isEmpty,
-            let pool = counted.firstIndex(where: { $0.name == workload.bought[0].node.pool }),
-            min(counted[pool].headroom, counted[pool].countWithinLimits(workload.bought[0].offering)) <= 0,
-            !trials.hasRivalForMachine, trials.anchorNodes(for: workload) == nil,
-            services.allSatisfy({ view.impliedBudget(of: $0).readyCount > 1 })
-        else { return nil }
-        // A successor under a budget may not borrow, and could wait for ever.
-        guard
-            view.configuration.planner.queue.guarantees.isEmpty
-                || !trials.snapshot.budgets.contains(where: { workload.pods.contains(where: $0.covers) })
-        else { return nil }
-        var pools = counted
-        pools.remove(workload.bought[0].offering, fromPoolAt: pool)
-        let offers = trials.planner.offers(for: workload, pools: pools, atSeconds: view.wallSeconds)
-        // A lowered limit must still allow the present machine, in case the cheaper one is sold out.
-        guard !offers.isEmpty, min(pools[pool].headroom, pools[pool].countWithinLimits(workload.bought[0].offering)) > 0
-        else { return nil }
-        if let obstacle = candidates.obstacle(to: workload.pods, for: .cheaperNodeAtLimit) {
-            if case .rest(let end) = obstacle { self.look(at: view.configuration.instant(at: WallTime(seconds: end))) }
-            return nil
-        }
-        guard try !trials.fitsWithoutAccelerators(workload),
-            try trials.planner.firstThatFits(offers, workload, in: trials.settled(), pools: pools) != nil
-        else {
-            self.pauseEnds[workload.nodes[0]] = view.now + Self.pauseMillis
-            return nil
-        }
-        return Move(purpose: .cheaperNodeAtLimit, places: [], nodes: workload.nodes, unplaced: workload.pods.map(\.key))
     }
 
     /// A second move of the same pods could take the node on which the first one counts.
@@ -243,12 +192,9 @@ struct Replacements: Sendable {
     private struct Trials {
         let plan: Plan
         let snapshot: ClusterSnapshot
-        let fallbacks: Set<NodeName>
         let view: ClusterView
         var kept: Trial?
-        var hasUsedIdleNode: Bool = false
         lazy var anchors: Set<PodKey> = self.view.anchors
-        lazy var hasRivalForMachine: Bool = self.view.hasRivalForMachine(besides: Set(self.plan.assignments.map(\.pod)))
 
         /// If no offer pays beside the nodes that stay, widens the workload to all its nodes, for the offers of other zones.
         func offers(
@@ -284,20 +230,6 @@ struct Replacements: Sendable {
             let plain = trial.nodes.filter { $0.devicePools.isEmpty && $0.claimableDevices == nil }
             guard !plain.contains(where: { workload.nodes.contains($0.name) }) else { return false }
             return try self.planner.places(of: workload, onto: plain, in: trial) != nil
-        }
-
-        /// The move off a single node to an idle one. A survey proposes at most one, so that no two share that node.
-        mutating func move(
-            _ workload: ReplacementPlanner.Workload, toIdleNodeOf offering: NodeOffering.ID
-        ) throws(RefusedPlan) -> Move? {
-            guard !self.hasUsedIdleNode, workload.bought.count == 1,
-                let node = self.view.surplusNode(of: offering, besides: self.fallbacks).flatMap(self.node)
-            else { return nil }
-            var trial: Trial = self.settled()
-            trial.openForMove(Set(workload.staying.keys))
-            guard let places = try self.planner.places(of: workload, onto: [node], in: trial) else { return nil }
-            self.hasUsedIdleNode = true
-            return Move(purpose: workload.purpose, places: places, nodes: workload.nodes)
         }
 
         var planner: ReplacementPlanner {
