@@ -192,6 +192,11 @@ struct ScriptedCluster: LoopWorld {
             let key: PodKey = try self.knownPod(&line).state.key
             self.note("\(key.name) " + (self.loop.published?.moveObstacles[key].map { "stays: \($0)" } ?? "may move"))
         case "queue": self.noteQueue()
+        case "idle":
+            self.settle()
+            for holder in self.loop.published?.idleHolders ?? [] {
+                self.note("\(holder.pod.name) holds \(holder.deviceCount) idle GPUs: \(holder.stall.cause)")
+            }
         case "notice":
             let machine: MachineID = try self.knownMachine(&line)
             let time = self.loop.configuration.epochMillis + self.now + Int64(try line.count("in") ?? 120) * 1000

@@ -62,12 +62,12 @@ struct DrainMoves {
 
     /// Whether nothing else happens to the pods' gang or nodes.
     private static func isAtRest(_ pods: [PodState], _ view: ClusterView) -> Bool {
-        if let gang = pods.first.flatMap(view.gangs.gang), view.hasLostMinimum(gang) || view.isBelowMinimum(gang) {
+        if let gang = pods.first.flatMap(view.gangs.gang), view.state(of: gang) != .whole {
             return false
         }
         return pods.compactMap(\.node).allSatisfy { name in
             // A member on a node that is down would not end, so its gang could not start again.
-            view.interrupted.notices[name] == nil && view.scaleDowns[name]?.movesPods != true
+            !view.isTaken(name) && !view.fate(of: name).movesPods
                 && view.nodes[name].map { !$0.isDown || view.isVacated($0) } == true
         }
     }
@@ -141,7 +141,7 @@ struct DrainMoves {
     private static func scaleDowns(of nodes: [NodeState], _ view: ClusterView) -> [Proposal] {
         nodes.filter { node in
             view.claim(of: node)?.machines(.joined).contains { $0 == node.machine } == true && node.slice == nil
-                && view.scaleDowns[node.name] == nil && view.interrupted.notices[node.name] == nil
+                && view.fate(of: node.name) == .stays
                 && !node.refusesDisruption && view.proofForDeleting(node) != nil
         }.map { .drain($0.name, unused: []) }
     }

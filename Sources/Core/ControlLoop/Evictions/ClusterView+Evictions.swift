@@ -33,7 +33,7 @@ extension ClusterView {
         switch reason {
         case .interrupted(let node), .gangMoves(_, let node):
             // After a lifted notice the node stays, so nothing ends its pods in any case.
-            self.interrupted.notices[node].map { self.cause(of: $0, on: node) }
+            self.fate(of: node).notice.map { self.cause(of: $0, on: node) }
                 ?? (self.nodes[node] == nil ? .reclaimedNode : .retiredNode)
         case .preempted: .preemption
         case .overran: .lateBorrower
@@ -71,7 +71,7 @@ extension ClusterView {
 
     /// Whether the notice of the pod's node has passed, and the pod stays because it is protected.
     func outlastsNotice(_ pod: PodState) -> Bool {
-        guard let node = pod.node, let notice = self.interrupted.notices[node], notice.takenMillis <= self.now else {
+        guard let node = pod.node, let notice = self.fate(of: node).notice, notice.takenMillis <= self.now else {
             return false
         }
         return self.cause(of: notice, on: node).protection(of: pod, isYoung: false) != nil

@@ -52,7 +52,7 @@ struct EvictionGrounds {
         case .pinnedToLostNode(let node): return nodes.allSatisfy { $0 == nil } && self.view.nodes[node] == nil
         case .pinnedWithoutRoom: return nodes.allSatisfy { $0 == nil }
         case .gangIncomplete(let gang), .gangBroken(let gang):
-            return self.view.boundMembers(of: gang).isEmpty || self.view.hasLostMinimum(gang)
+            return self.view.state(of: gang, keeping: Set(self.view.decisions.evictions.keys)) != .whole
         case .notStarted(let gang): return self.view.boundMembers(of: gang).contains { $0.stall?.isBeforeStart == true }
         case .preempted(let holder):
             return self.isNominated(holder)
@@ -64,14 +64,14 @@ struct EvictionGrounds {
         case .leavesSpot, .moved, .consolidated, .replaced:
             return self.moves.isWanted(reason, of: keys.compactMap { self.view.pods[$0]?.state }, self.holds, self.view)
         case .interrupted(let node), .gangMoves(_, let node):
-            return self.view.interrupted.notices[node] != nil
+            return self.view.isTaken(node)
         }
     }
 
     /// Whether each pod's gang is below its minimum, as it is when members have exited after their notice.
     private func haveLostMembers(gangsOf keys: [PodKey]) -> Bool {
         Set(keys.compactMap { self.view.pods[$0]?.state }.map(self.view.gangs.gang)).allSatisfy {
-            $0.map(self.view.hasLostMinimum) ?? false
+            $0.map { self.view.state(of: $0, keeping: Set(self.view.decisions.evictions.keys)) != .whole } ?? false
         }
     }
 

@@ -271,7 +271,7 @@ struct Evictions: Sendable {
         guard !view.interrupted.notices.isEmpty else { return [] }
         let late = self.prepared.filter { _, eviction in
             eviction.pods.keys.compactMap { view.pods[$0] }.contains { pod in
-                guard let node = pod.state.node, let notice = view.interrupted.notices[node],
+                guard let node = pod.state.node, let notice = view.fate(of: node).notice,
                     let end = eviction.waitEnd
                 else { return false }
                 return view.evictionTime(of: pod, by: notice) < end
@@ -485,8 +485,7 @@ extension ClusterView {
     /// Whether the pod's gang is known to have its minimum if these members stay after all.
     fileprivate func gangRuns(of pod: PodState, keeping kept: Eviction) -> Bool {
         guard let gang = self.gangs.gang(of: pod), self.groups[gang]?.isMinimumDeclared == true else { return false }
-        let members = (self.holders(of: gang) + kept.keys.compactMap { self.pods[$0] }).map(\.state)
-        return GangStatus(self.gangs.groups(of: gang), members: members).incompleteTopGroups.isEmpty
+        return self.state(of: gang, keeping: Set(kept.keys)) == .whole
     }
 
     /// Whether a leaf group would fall below its minimum and keep members, because it has lost others meanwhile. Members

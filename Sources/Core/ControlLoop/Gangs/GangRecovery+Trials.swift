@@ -45,29 +45,6 @@ extension GangRecovery {
         }
     }
 
-    /// Incomplete gangs that a restart could complete: enough member pods exist, and Berth placed all members that have
-    /// a node. Gangs that are incomplete only because their minimum was raised are left out.
-    ///
-    /// A gang with too few pods also counts if a member cannot finish terminating because its node is down. Its Job may
-    /// create no successor until then, so the other members hold their capacity in vain.
-    func gangsToMend(_ status: GangStatus, _ snapshot: ClusterSnapshot, _ view: ClusterView) -> [PodGroupKey] {
-        let all = GangStatus(snapshot.groups, members: snapshot.pods) { !$0.isTerminating }
-        let before = snapshot.groups.map { group in
-            var group = group
-            group.minMember = min(group.minMember, self.partialGangs.wholeMinimums[group.key] ?? .max)
-            return group
-        }
-        let lost = Set(status.incompleteTopGroups(of: before))
-        let stuck = view.cluster.terminations.since.keys.compactMap { view.pods[$0]?.state }
-            .filter { $0.node.flatMap { view.nodes[$0]?.isDown } ?? false }.compactMap(status.hierarchy.gang(of:))
-        let others = self.gangsPlacedByOthers(snapshot, view).union(Set(all.incompleteTopGroups).subtracting(stuck))
-        return status.incompleteTopGroups.filter { gang in
-            // Earlier releases started the Jobs of a JobSet one by one, and they may be independent.
-            let mayBeSweep = view.groups[gang]?.hasSeparateJobs == true && self.partialGangs.wholeMinimums[gang] == nil
-            return lost.contains(gang) && !others.contains(gang) && !mayBeSweep
-        }
-    }
-
     /// The pending pods that get a node if these members are evicted. Empty if the eviction helps because Berth can then
     /// scale down nodes that it pays for; nil if it does not help.
     ///
@@ -103,15 +80,6 @@ extension GangRecovery {
         if members.contains(where: { view.pods[$0]?.state.node.map(bought.contains) ?? false }) { return [] }
         let helped = again.assignments.map(\.pod).filter(waiting.contains)
         return helped.isEmpty ? nil : helped
-    }
-
-    /// Top-level groups with a member that Berth did not place. Berth does not restart these gangs, even if they are
-    /// incomplete.
-    private func gangsPlacedByOthers(_ snapshot: ClusterSnapshot, _ view: ClusterView) -> Set<PodGroupKey> {
-        let hierarchy = GroupHierarchy(snapshot.groups)
-        let groups = view.pods.values.lazy.filter { $0.state.node != nil && !$0.wasPlacedByUs }.compactMap(
-            \.state.group)
-        return Set(groups.map(hierarchy.gang(of:)))
     }
 
     /// The gang's members that are bound or pinned to a node. Empty while the placement of any member is in progress.

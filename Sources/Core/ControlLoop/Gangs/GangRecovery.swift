@@ -1,7 +1,9 @@
 import SchedulingModel
 
-/// Frees capacity that is held without use: by pods pinned to nodes that cannot take them, and by gangs below their
-/// minimum. Berth restarts such a gang if that helps a pending pod or saves money.
+/// Frees capacity that is held without use: by pods pinned to nodes that cannot take them, and by broken gangs.
+///
+/// This is the one backstop for a gang, whatever has broken it. Berth restarts it if nothing protects its members, and if
+/// that helps a pending pod or saves money. `IdleHolders` reports a gang that stays broken.
 struct GangRecovery: Sendable {
     private(set) var pinned: PinnedPods
     private(set) var partialGangs: PartialGangs
@@ -41,10 +43,11 @@ struct GangRecovery: Sendable {
     /// are gone.
     ///
     /// - Parameter outlook: Nil if Berth manages no nodes.
-    mutating func noteGangsOnTheirWay(_ outlook: Outlook?) {
-        guard let outlook, !self.partialGangs.isEmpty else { return self.partialGangs.noteNoneOnTheirWay() }
-        self.partialGangs.noteOnTheirWay(
-            besides: Set(GangStatus(outlook.future.snapshot, outlook.plan).incompleteTopGroups))
+    mutating func noteGangsOnTheirWay(_ outlook: Outlook?, _ view: ClusterView) {
+        guard let outlook, !self.partialGangs.brokenSince.isEmpty else { return self.partialGangs.noteOnTheirWay([]) }
+        let later: [PodGroupKey: GangState] = GangState.all(
+            in: outlook.future.snapshot, after: outlook.plan, view.gangs)
+        self.partialGangs.noteOnTheirWay(Set(self.partialGangs.brokenSince.keys.filter { later[$0] != .broken }))
     }
 
     /// Proposes evictions. A pod is evicted only if nothing protects it, or if its gang can never be complete.
@@ -163,12 +166,53 @@ struct GangRecovery: Sendable {
     private mutating func notePartialGangs(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ view: ClusterView)
     {
         // Pods whose placement the API server refused do not count: they may be planned repeatedly and never be bound.
-        let status = GangStatus(snapshot, plan, besides: view.decisions.refusals.keys, stuck: self.pinned.stuck)
-        let incomplete = status.incompleteTopGroups.isEmpty ? [] : self.gangsToMend(status, snapshot, view)
-        self.partialGangs.note(incomplete, isNews: isNews, view.now)
-        let incompleteGroups = Set(status.incompleteTopGroups)
-        self.partialGangs.noteMinimums(of: snapshot.groups) {
-            !incompleteGroups.contains(status.hierarchy.gang(of: $0))
+        let stuck: Set<PodKey> = self.pinned.stuck
+        func stands(_ pod: PodState) -> Bool {
+            pod.node == nil ? view.decisions.refusals[pod.key] == nil : !stuck.contains(pod.key)
         }
+        let states: [PodGroupKey: GangState] = GangState.all(in: snapshot, after: plan, view.gangs, where: stands)
+        var broken: [PodGroupKey] = states.filter { $0.value == .broken }.map(\.key)
+        if !broken.isEmpty {
+            // A gang whose minimum was raised has lost nothing.
+            let before: [PodGroupKey: GangState] = GangState.all(in: snapshot, after: plan, view.gangs, where: stands) {
+                [known = self.partialGangs] in view.gangs.groups(of: $0).map(known.asLastWhole)
+            }
+            broken = broken.filter { before[$0] == .broken && self.lacksMembers($0, view) }
+        }
+        self.partialGangs.noteBroken(broken, view.now)
+        self.partialGangs.note(broken.filter { self.mayRestart($0, view) }, isNews: isNews, view.now)
+        self.partialGangs.noteMinimums(of: snapshot.groups) { states[view.gangs.gang(of: $0)] != .broken }
+    }
+
+    /// False for a broken gang that needs no other members: its owners want no more pods, for example because the rest has succeeded.
+    private func lacksMembers(_ gang: PodGroupKey, _ view: ClusterView) -> Bool {
+        // Earlier releases started the Jobs of a JobSet one by one, and they may be independent.
+        if view.groups[gang]?.hasSeparateJobs == true, self.partialGangs.wholeMinimums[gang] == nil { return false }
+        return view.members(of: gang).contains { pod in
+            pod.state.node == nil || pod.state.isTerminating || view.missingPods(beside: pod) != 0
+        }
+    }
+
+    /// Whether Berth has placed the broken gang, and waiting for pods that do not exist yet would not mend it.
+    private func mayRestart(_ gang: PodGroupKey, _ view: ClusterView) -> Bool {
+        let members: [ObservedPod] = view.members(of: gang)
+        guard members.allSatisfy({ $0.state.node == nil || $0.wasPlacedByUs }) else { return false }
+        if view.state(of: gang, placing: Set(members.map(\.state.key))) != .broken { return true }
+        // A Job may create no successor while a member cannot finish terminating.
+        if members.contains(where: {
+            $0.state.isTerminating && $0.state.node.flatMap { view.nodes[$0]?.isDown } == true
+        }) {
+            return true
+        }
+        // An unknown owner may be waiting for the remaining members to finish.
+        return view.now >= self.partialGangs.brokenSince[gang, default: view.now] + Owners.patienceMillis
+            && members.contains { view.missingPods(beside: $0) ?? 0 > 0 }
+    }
+}
+
+extension ClusterView {
+    /// How many more pods the pod's owner will create. Nil if that is unknown.
+    fileprivate func missingPods(beside pod: ObservedPod) -> Int? {
+        self.cluster.owners.missingPods(of: self.cluster.owners.uid(ofOwnerOf: pod))
     }
 }

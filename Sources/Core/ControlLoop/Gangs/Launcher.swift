@@ -67,7 +67,9 @@ extension ClusterView {
                 let group = pod.launcher?.group, self.groups[group] != nil
             else { continue }
             let gang: PodGroupKey = self.gangs.gang(of: group)
-            if self.isBelowMinimum(gang) || self.holders(of: gang).isEmpty && !self.stayingMembers(of: gang).isEmpty {
+            if self.state(of: gang) == .broken
+                || self.holders(of: gang).isEmpty && !self.stayingMembers(of: gang).isEmpty
+            {
                 found.append((pod, gang))
             }
         }

@@ -1,7 +1,10 @@
 import SchedulingModel
 
-/// Gangs that hold capacity with fewer members than their minimum.
+/// What `GangRecovery` remembers about broken gangs.
 struct PartialGangs: Sendable {
+    /// Since when each gang has been broken.
+    private(set) var brokenSince: [PodGroupKey: Instant] = [:]
+    /// Those of them that Berth may restart.
     private(set) var holds: [PodGroupKey: IdleWatch] = [:]
     /// Gangs that will be complete once the bought nodes have joined and terminating pods are gone.
     private var onTheirWay: Set<PodGroupKey> = []
@@ -14,8 +17,24 @@ struct PartialGangs: Sendable {
 
     var isEmpty: Bool { self.holds.isEmpty }
 
+    /// The part of `brokenSince` for which no node is coming.
+    var reported: [PodGroupKey: Instant] {
+        self.onTheirWay.isEmpty ? self.brokenSince : self.brokenSince.filter { !self.onTheirWay.contains($0.key) }
+    }
+
+    mutating func noteBroken(_ gangs: [PodGroupKey], _ now: Instant) {
+        self.brokenSince = gangs.reduce(into: [:]) { $0[$1] = self.brokenSince[$1] ?? now }
+    }
+
+    /// The group with the minimum that it had when its gang was last complete, if that was lower.
+    func asLastWhole(_ group: PodGroup) -> PodGroup {
+        var earlier: PodGroup = group
+        earlier.minMember = min(group.minMember, self.wholeMinimums[group.key] ?? .max)
+        return earlier
+    }
+
     /// - Parameters:
-    ///   - gangs: All gangs that are incomplete and could become complete.
+    ///   - gangs: All broken gangs that Berth may restart.
     ///   - isNews: Whether the cluster has changed, so that an eviction may now help a pending pod.
     mutating func note(_ gangs: [PodGroupKey], isNews: Bool, _ now: Instant) {
         let look = now + self.patienceMillis
@@ -57,12 +76,7 @@ struct PartialGangs: Sendable {
         }
     }
 
-    /// - Parameter incomplete: Gangs that will still be below their minimum after the bought nodes have joined.
-    mutating func noteOnTheirWay(besides incomplete: Set<PodGroupKey>) {
-        self.onTheirWay = Set(self.holds.keys).subtracting(incomplete)
-    }
-
-    mutating func noteNoneOnTheirWay() { self.onTheirWay = [] }
+    mutating func noteOnTheirWay(_ gangs: Set<PodGroupKey>) { self.onTheirWay = gangs }
 
     /// Whether the missing members are expected soon, and the gang has not waited longer than a machine may take to
     /// join.
@@ -72,9 +86,13 @@ struct PartialGangs: Sendable {
 
     /// Forgets the incomplete gangs, because only the leader evicts pods.
     mutating func stepDown() {
-        self.holds = [:]
+        (self.brokenSince, self.holds) = ([:], [:])
         self.onTheirWay = []
     }
 
-    var deadlines: [Instant] { self.holds.values.map(\.lookMillis) }
+    var deadlines: [Instant] {
+        // The report needs an analysis after the one that has found the gang.
+        self.holds.values.map(\.lookMillis)
+            + self.brokenSince.values.flatMap { [$0 + self.patienceMillis, $0 + Owners.patienceMillis] }
+    }
 }

@@ -61,8 +61,7 @@ struct StartTimeouts: Sendable {
     private static func eviction(of gang: PodGroupKey, late: Set<PodKey>, _ view: ClusterView) -> Proposal? {
         let (members, groups) = (view.holders(of: gang), view.gangs.groups(of: gang))
         let keys = members.map(\.state.key)
-        let others = members.map(\.state).filter { !late.contains($0.key) }
-        guard others.isEmpty || !GangStatus(groups, members: others).incompleteTopGroups.isEmpty,
+        guard view.state(of: gang, without: late) != .whole,
             members.contains(where: \.state.usesDevices), members.allSatisfy(\.wasPlacedByUs),
             view.mayEvict(members.map(\.state), for: .restart, view.ledger())
         else { return nil }

@@ -58,6 +58,10 @@ struct IdleHolders: Sendable {
             guard stalls[key] == nil, let since = pods.map(\.state.creationSeconds).min() else { continue }
             stalls[key] = Stall(.awaitsOwnPods, sinceSeconds: since)
         }
+        for (gang, since) in view.brokenGangs where view.state(of: gang) == .broken {
+            let stall: Stall = Stall(.lacksMembers, sinceSeconds: view.configuration.wallTime(at: since).seconds)
+            for key in view.holders(of: gang).map(\.state.key) where stalls[key] == nil { stalls[key] = stall }
+        }
         let workers = Self.workers(of: Set(stalls.values.compactMap(\.launchedGang)), view)
         let pods = stalls.compactMap { key, stall -> StalledPod? in
             guard let pod = view.pods[key], !view.isLeaving(pod), !pod.state.isDaemonOrStaticPod else { return nil }
@@ -101,9 +105,7 @@ struct IdleHolders: Sendable {
         if let gang, stalled.contains(where: { $0.stall.launchedGang != nil && missing.contains($0.pod.key) }) {
             idle = workers[gang] ?? idle
         } else if let gang, !missing.isEmpty {
-            let members = view.holders(of: gang).map(\.state)
-            let others = GangStatus(view.gangs.groups(of: gang), members: members) { !missing.contains($0.key) }
-            if !others.incompleteTopGroups.isEmpty { idle = members }
+            if view.state(of: gang, without: missing) == .broken { idle = view.holders(of: gang).map(\.state) }
         }
         guard let node = worst.pod.node ?? idle.first?.node else { return nil }
         let holder = IdleHolder(gang: gang, pod: worst.pod.key, node: node, stall: worst.stall, idle: idle)

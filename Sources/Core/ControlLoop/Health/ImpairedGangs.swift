@@ -78,17 +78,20 @@ struct ImpairedGangs: Sendable {
             let isUp = view.place(of: pod).flatMap { view.nodes[$0] }.map { !$0.isDown }
             return pod.standInOwner == nil && !view.isLeaving(pod) && isUp ?? placed.contains(pod.state.key)
         }.map(\.state)
-        let status = GangStatus(groups, members: running)
+        let lost: Set<PodKey> = Set(view.members(of: key).map(\.state.key)).subtracting(running.map(\.key))
         let worst = affected.map(\.fate).max() ?? .onFaultyNode
         // A gang that holds nothing and has no member left on a broken node simply waits to start again.
-        let isBelowMinimum =
-            running.isEmpty ? groups[top].isMinimumDeclared && worst > .gone : !status.incompleteTopGroups.isEmpty
-        let isStalled = isBelowMinimum && worst > .onFaultyNode
+        let isShort =
+            running.isEmpty
+            ? groups[top].isMinimumDeclared && worst > .gone
+            : view.state(of: key, without: lost, placing: placed) == .broken
+        let isStalled = isShort && worst > .onFaultyNode
         let members = isStalled ? affected : affected.filter { $0.fate == .onFaultyNode || $0.fate == .onDownNode }
         let state: ImpairedGang.State =
             isStalled ? .stalled : members.contains { $0.fate == .onDownNode } ? .reduced : .atRisk
         return ImpairedGang(
-            key, state, members: members, running: running.map(\.key), minPods: status.hierarchy.podMinimum(of: top),
+            key, state, members: members, running: running.map(\.key),
+            minPods: GroupHierarchy(groups).podMinimum(of: top),
             heldDevices: running.reduce(0) { $0 + $1.deviceCount })
     }
 }

@@ -64,7 +64,7 @@ extension ClusterView {
         pod.isPinnedByUs && !self.isLeaving(pod) && !self.decisions.isLeftAlone(pod.state.key, self.now)
             && self.holdsPinnedNode(pod, self.now, ignoresBinding: true) && self.isOpen(node, for: pod)
             && !self.closedNodes().contains(node) && self.hasCapacity(node, for: pod)
-            && self.incompleteGangs(among: Set([self.gangs.gang(of: pod.state)].compactMap(\.self))).isEmpty
+            && self.gangs.gang(of: pod.state).map { self.state(of: $0) } != .broken
     }
 }
 

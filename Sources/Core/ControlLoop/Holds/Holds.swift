@@ -145,11 +145,11 @@ struct Holds: Sendable {
     /// needs those for the members that have gone.
     func areDestinationsOpen(of pods: [PodState], _ view: ClusterView) -> Bool {
         let nodes: [NodeName] = Dictionary(grouping: pods, by: view.gangs.gang).flatMap { gang, own in
-            gang.map(view.hasLostMinimum) == true
+            gang.map { view.state(of: $0, keeping: Set(view.decisions.evictions.keys)) } == .broken
                 ? self.successors[Self.moved(own[0], gang), default: []].map(\.node)
                 : own.compactMap { self.destination(of: $0, in: gang) }
         }
-        return nodes.allSatisfy { view.nodes[$0]?.isClosed == false && view.interrupted.notices[$0] == nil }
+        return nodes.allSatisfy { view.nodes[$0]?.isClosed == false && !view.isTaken($0) }
     }
 
     /// The nodes to which pods are being moved.
@@ -309,7 +309,7 @@ struct Holds: Sendable {
     private func isNeeded(_ standIn: StandIn, for successors: [Successor], _ view: ClusterView) -> Bool {
         guard let gang = standIn.workload.gang else { return standIn.cause != .lostMember }
         if standIn.cause == .requeued { return view.stayingMembers(of: gang).count < successors.count }
-        if standIn.cause == .moved || view.isBelowMinimum(gang) { return true }
+        if standIn.cause == .moved || view.state(of: gang) == .broken { return true }
         return view.stayingMembers(of: gang).count { view.place(of: $0) != nil } < self.crashed.awaitedCounts[gang] ?? 0
     }
 
@@ -344,22 +344,4 @@ struct Holds: Sendable {
         }
     }
 
-}
-
-extension PodLocations {
-    /// The members of a top-level group, in no particular order.
-    func members(of gang: PodGroupKey) -> [ObservedPod] {
-        self.gangs.groups(of: gang).flatMap { self.cluster.members(of: $0.key) }
-    }
-
-    /// The members that are neither terminating nor being evicted.
-    func stayingMembers(of gang: PodGroupKey) -> [ObservedPod] { self.members(of: gang).filter { !self.isLeaving($0) } }
-}
-
-extension ClusterView {
-    /// Whether members of the gang have nodes, but fewer than its minimum.
-    func isBelowMinimum(_ gang: PodGroupKey) -> Bool {
-        let placed = self.stayingMembers(of: gang).filter { self.place(of: $0) != nil }.map(\.state)
-        return !GangStatus(self.gangs.groups(of: gang), members: placed).incompleteTopGroups.isEmpty
-    }
 }

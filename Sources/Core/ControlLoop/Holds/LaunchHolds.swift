@@ -99,7 +99,7 @@ extension ClusterView {
     fileprivate func members(of workload: StandIn.Workload, waiting: [PodState], _ standIns: [PodState]) -> [PodState] {
         guard let gang = workload.gang else { return waiting }
         func isGone(_ node: NodeName?) -> Bool {
-            node.map { self.nodes[$0] == nil || self.interrupted.notices[$0] != nil } ?? false
+            node.map { self.nodes[$0] == nil || self.isTaken($0) } ?? false
         }
         let isMoving: Bool = self.interrupted.movingGangs.contains(gang)
         let present: [PodState] = self.gangs.groups(of: gang).flatMap { self.cluster.members(of: $0.key) }.map(\.state)

@@ -215,14 +215,14 @@ struct LaunchMatching {
     }
 
     private func isUsable(_ node: NodeName) -> Bool {
-        self.view.nodes[node]?.isClosed == false && self.view.interrupted.notices[node] == nil
+        self.view.nodes[node]?.isClosed == false && !self.view.isTaken(node)
     }
 
     private func slots(of launch: Launch) -> [Slot] {
         let offering: NodeOffering? = self.view.offering(of: launch.claim)
         var found: [(stage: Slot.Stage, node: NodeName)] = []
         for machine in launch.claim.machines where machine.phase != .leaving {
-            guard let node = self.view.cluster.node(of: machine.id), self.view.interrupted.notices[node.name] == nil
+            guard let node = self.view.cluster.node(of: machine.id), !self.view.isTaken(node.name)
             else { continue }
             if machine.phase == .expected {
                 found.append((.starting, node.name))

@@ -41,17 +41,17 @@ extension ClusterView {
             guard let node = pod.state.node, self.nodes[node]?.isDown == false, !self.isLeaving(pod) else {
                 return false
             }
-            return self.interrupted.notices[node] == nil || self.isBeforeExpiry(pod.state)
+            return !self.isTaken(node) || self.isBeforeExpiry(pod.state)
         }
         return others.isEmpty || !others.allSatisfy(serves)
             || self.replicas(among: others.map(\.state)).replicas.contains {
                 !$0.replica.isReady || self.loadEnd(of: $0) > self.now
-                    || self.gangs.gang(of: $0.pods[0]).map(self.isBelowMinimum) == true
+                    || self.gangs.gang(of: $0.pods[0]).map { self.state(of: $0) } == .broken
             }
     }
 
     fileprivate func isBeforeExpiry(_ pod: PodState) -> Bool {
-        guard let notice = pod.node.flatMap({ self.interrupted.notices[$0] }), notice.isExpiry,
+        guard let notice = pod.node.flatMap({ self.fate(of: $0).notice }), notice.isExpiry,
             let observed = self.pods[pod.key]
         else { return false }
         return self.now < self.evictionTime(of: observed, by: notice)

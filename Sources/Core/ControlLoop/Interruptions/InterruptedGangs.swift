@@ -11,29 +11,19 @@ public enum InterruptionAnswer: String, Hashable, Sendable {
     case move
 }
 
-/// The gangs with members on interrupted nodes, and what happens to each.
-struct InterruptedGangs {
-    /// What happens to each affected gang, by its top-level group.
-    private(set) var answers: [PodGroupKey: InterruptionAnswer] = [:]
-
-    /// - Parameter restartsWithGang: Whether the pod declares that its gang cannot continue with a re-created member.
-    init(_ snapshot: ClusterSnapshot, taken: Set<NodeName>, restartsWithGang: (PodKey) -> Bool) {
-        let hierarchy = GroupHierarchy(snapshot.groups)
-        let placed = snapshot.pods.filter { $0.node != nil && !$0.isDaemonOrStaticPod }
-        let lost = placed.filter { $0.node.map(taken.contains) ?? false }
-        let touched = Set(lost.compactMap(hierarchy.gang(of:)))
-        guard !touched.isEmpty else { return }
-        let left = placed.filter { !($0.node.map(taken.contains) ?? false) }
-        // A gang without remaining members holds no capacity, so it is not among those below their minimum.
-        let living = Set(left.compactMap(hierarchy.gang(of:)))
-        let incomplete = Set(GangStatus(snapshot.groups, members: left).incompleteTopGroups)
-        let moving = Set(placed.filter { restartsWithGang($0.key) }.compactMap(hierarchy.gang(of:)))
-        for gang in touched {
-            if living.contains(gang), !incomplete.contains(gang) {
-                self.answers[gang] = .shrink
-            } else {
-                self.answers[gang] = moving.contains(gang) ? .move : .replace
+extension ClusterView {
+    /// What happens to each gang with members on interrupted nodes.
+    var interruptionAnswers: [PodGroupKey: InterruptionAnswer] {
+        let lost: [PodState] = self.interrupted.notices.keys.flatMap(self.pods(on:)).filter { !self.isLeaving($0) }.map(
+            \.state)
+        return Dictionary(grouping: lost, by: self.gangs.gang).reduce(into: [:]) { answers, hit in
+            guard let gang = hit.key else { return }
+            // A gang must restart as a whole if a member declares that, or runs on a TPU slice.
+            lazy var moves: Bool = self.stayingMembers(of: gang).contains { pod in
+                self.place(of: pod).map { pod.leavesWithPeers || self.nodes[$0]?.slice != nil } ?? false
             }
+            let rest: GangState = self.state(of: gang, without: Set(hit.value.map(\.key)))
+            answers[gang] = rest == .whole || rest == .mending ? .shrink : moves ? .move : .replace
         }
     }
 }

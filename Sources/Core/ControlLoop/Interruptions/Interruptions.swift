@@ -159,18 +159,6 @@ struct Interruptions: Sendable {
 
     // MARK: Surveys
 
-    /// Proposes for each gang with members on an interrupted node whether it shrinks, gets replacements or moves as a
-    /// whole.
-    func survey(_ snapshot: ClusterSnapshot, _ view: ClusterView) -> Proposal {
-        guard !self.nodes.notices.isEmpty else { return .answer([:]) }
-        // A gang must restart as a whole if a member declares that, or runs on a TPU slice.
-        let gangs = InterruptedGangs(snapshot, taken: Set(self.nodes.notices.keys)) { key in
-            guard let pod = view.pods[key] else { return false }
-            return pod.leavesWithPeers || view.place(of: pod).flatMap { view.nodes[$0]?.slice } != nil
-        }
-        return .answer(gangs.answers)
-    }
-
     /// Replaces the decisions on the gangs. A decision to move is final.
     mutating func answer(_ answers: [PodGroupKey: InterruptionAnswer], _ view: ClusterView) -> [Command] {
         for gang in self.nodes.answer(answers) { self.recordAnswer(of: gang, view) }

@@ -131,7 +131,7 @@ struct MoveCandidates {
 
     /// The pool of each bought node that the budgets have not counted yet.
     private func pools(ofOpen nodes: [NodeName]) -> [String] {
-        Set(nodes).filter { self.view.scaleDowns[$0] ?? .cancelled == .cancelled }
+        Set(nodes).filter { !self.view.fate(of: $0).isClosed }
             .compactMap { self.view.nodes[$0].flatMap(self.view.claim)?.pool }
     }
 

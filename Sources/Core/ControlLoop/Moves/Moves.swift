@@ -82,14 +82,16 @@ struct Moves: Sendable {
         else { return false }
         if case .moved(let gang) = reason { return self.forGangs.isMoving(for: gang, view.now) }
         guard let node = reason.vacatedNode else { return !view.launches.market.reclaiming.isEmpty }
-        if view.scaleDowns[node]?.movesPods == true || view.interrupted.notices[node] != nil { return true }
+        if view.fate(of: node).movesPods || view.isTaken(node) { return true }
         return view.nodes[node].map(view.isVacated) == true
     }
 
     /// The rest of a gang follows the members that have exited during the notice.
     private static func followGang(_ pods: [PodState], for reason: EvictionReason, _ view: ClusterView) -> Bool {
         reason.vacatedNode != nil && pods.allSatisfy { $0.group != nil }
-            && Set(pods.compactMap(view.gangs.gang)).allSatisfy(view.hasLostMinimum)
+            && Set(pods.compactMap(view.gangs.gang)).allSatisfy {
+                view.state(of: $0, keeping: Set(view.decisions.evictions.keys)) != .whole
+            }
     }
 
     /// Whether the kept nodes still have what the successors request. Another scheduler may have put a pod there,
@@ -139,7 +141,7 @@ struct Moves: Sendable {
     private static func isSaving(_ reason: EvictionReason, _ pods: [PodState], _ view: ClusterView) -> Bool {
         if case .consolidated = reason { return true }
         guard case .replaced = reason else { return false }
-        return !pods.contains { view.isOnLeavingNode($0) || $0.node.flatMap { view.interrupted.notices[$0] } != nil }
+        return !pods.contains { view.isOnLeavingNode($0) || $0.node.flatMap { view.fate(of: $0).notice } != nil }
     }
 
     /// Call it when a pod is evicted for a move.

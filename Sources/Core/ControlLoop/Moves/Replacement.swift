@@ -57,7 +57,7 @@ struct Replacement: Hashable {
         // A gang that has begun to leave needs no new nodes for that.
         guard
             isReady
-                || Set(pods.compactMap(view.gangs.gang)).contains(where: view.isBelowMinimum)
+                || Set(pods.compactMap(view.gangs.gang)).contains(where: { view.state(of: $0) == .broken })
         else { return .hasFailed }
         self.hasBegun = true
         return .evicts(eviction)

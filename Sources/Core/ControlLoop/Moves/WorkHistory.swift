@@ -84,7 +84,7 @@ package struct WorkHistory: Hashable, Sendable {
         let isEvicted: Bool = reason != nil || pod.wasEvicted
         let isMoved: Bool = reason.map(view.cause) == .move
         let losesNode: Bool =
-            view.nodes[node]?.isDown != false || view.interrupted.notices[node] != nil
+            view.nodes[node]?.isDown != false || view.isTaken(node)
             || reason?.isInterruption == true && !isMoved
         // A pod may exit during its notice.
         if isMoved { self.noteMove(of: pod.state, view) }

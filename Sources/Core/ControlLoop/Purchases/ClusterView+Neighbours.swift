@@ -17,7 +17,7 @@ extension ClusterView {
             guard self.isOrdinary(pod) else { return false }
             guard let node = pod.state.node else { return true }
             return !pod.wasPlacedByUs && pod.state.group == nil && !pod.state.refusesDisruption
-                && self.interrupted.notices[node]?.sources.contains(NodeSignal.drainedByKarpenter) == true
+                && self.fate(of: node).notice?.sources.contains(NodeSignal.drainedByKarpenter) == true
         }
         return Set(seen.map(\.state.key))
     }
@@ -25,7 +25,7 @@ extension ClusterView {
     /// Whether Karpenter drains the node of this single pod. It buys for the pod within a second, unless it sees a NodeClaim with room.
     func isAboutToGetKarpenterNode(_ pending: PendingPod) -> Bool {
         guard pending.group == nil, let node = self.pods[pending.pod]?.state.node else { return false }
-        return self.interrupted.notices[node]?.sources.contains(NodeSignal.drainedByKarpenter) == true
+        return self.fate(of: node).notice?.sources.contains(NodeSignal.drainedByKarpenter) == true
     }
 
     /// Whether the pod needs no accelerator and only another autoscaler would buy for it. No bought node is kept for
@@ -63,7 +63,7 @@ extension ClusterView {
         for launch in self.launches.all {
             for name in launch.claim.machines(.joined).compactMap({ self.cluster.nodeByMachine[$0] }) {
                 // A node that is about to go has a hard taint.
-                guard self.scaleDowns[name] == nil, self.interrupted.notices[name] == nil else { continue }
+                guard self.fate(of: name) == .stays else { continue }
                 isHidden[name] =
                     pools.contains(launch.claim.pool) && !refuges.contains(name)
                     && (held.contains(name) || self.scaleDowns.idleSince[name] != nil || self.awaitsMove(launch))
@@ -78,7 +78,7 @@ extension ClusterView {
             self.templates.pool(named: $0.pool)?.reusesLeavingNodes ?? false
         }
         let names = claims.flatMap { $0.machines(.leaving) }.compactMap { self.cluster.nodeByMachine[$0] }
-        return Set(names.filter { self.interrupted.notices[$0] == nil })
+        return Set(names.filter { !self.isTaken($0) })
     }
 }
 

@@ -162,7 +162,8 @@ struct EmptyMachines: Sendable {
         return (outlook.demand.map(\.pod) + ordered.map(\.pod)).reduce(into: []) { nodes, pod in
             let left: [NodeName] = self.avoided[pod, default: []].filter { !nodes.contains($0) }
             // A scale-down that has begun can still be cancelled.
-            let node: NodeName? = left.first { !closed.contains($0) } ?? left.first { view.scaleDowns[$0] != nil }
+            let node: NodeName? =
+                left.first { !closed.contains($0) } ?? left.first { view.fate(of: $0) != .stays && !view.isTaken($0) }
             if let node { nodes.insert(node) }
         }
     }
@@ -228,7 +229,7 @@ extension ClusterView {
         for node in unused.compactMap({ self.nodes[$0] }) {
             guard let launch = node.machine.flatMap(self.launches.token).flatMap({ self.launches[$0] }),
                 !node.refusesDisruption, !node.isUpgrading, node.slice == nil, !held.contains(node.name),
-                self.interrupted.notices[node.name] == nil, !self.awaitsMove(launch),
+                !self.isTaken(node.name), !self.awaitsMove(launch),
                 self.idleMillis(of: node.name) < Self.longestIdleMillis,
                 self.workPods(on: node.name).allSatisfy(\.state.isTerminating)
             else { continue }

@@ -41,7 +41,7 @@ struct PoolMinimums {
     /// The pool's usable nodes whose scale-down can still be cancelled, sorted.
     static func drainingNodes(of pool: String, _ view: ClusterView) -> [NodeName] {
         view.scaleDowns.steps.keys.sorted().filter { name in
-            guard case .draining? = view.scaleDowns[name], let node = view.nodes[name], let claim = view.claim(of: node)
+            guard view.fate(of: name) == .closing, let node = view.nodes[name], let claim = view.claim(of: node)
             else { return false }
             return claim.pool == pool && node.drainSeconds == nil && view.templates.isUsable(node, claim)
         }

@@ -310,8 +310,7 @@ struct Purchasing: Sendable {
                 claim.needsEFA || !asksForEFA
             else { continue }
             for machine in claim.machines where machine.phase != .leaving {
-                guard let node = view.cluster.node(of: machine.id), view.scaleDowns[node.name] == nil,
-                    view.interrupted.notices[node.name] == nil,
+                guard let node = view.cluster.node(of: machine.id), view.fate(of: node.name) == .stays,
                     let state = future.snapshot.nodeIndex(of: node.name).map({ future.snapshot.nodes[$0] }),
                     !state.taints.contains(where: \.isCondition), state.closingReport == nil,
                     // A broken device plugin says nothing about the next machine.

@@ -41,7 +41,7 @@ struct SpentMonth: Sendable {
 
     /// Whether the gang has run, and cannot go on without its waiting members.
     private static func lacksMembers(_ gang: PodGroupKey, _ view: ClusterView) -> Bool {
-        guard !view.usesDevices(gang) else { return view.isBelowMinimum(gang) }
+        guard !view.usesDevices(gang) else { return view.state(of: gang) == .broken }
         return view.stayingMembers(of: gang).contains { Self.isSuccessor($0.state, view) }
     }
 

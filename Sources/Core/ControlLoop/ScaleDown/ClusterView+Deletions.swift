@@ -23,7 +23,7 @@ extension ClusterView {
     func proofForDeleting(_ node: NodeState) -> MachineDeletion.Proof? {
         guard !self.isPaused, !self.doubts(node), !self.isInUse(node.name) else { return nil }
         if self.deadNodes.isDead(node.name, self.configuration, self.now) { return .dead }
-        let notice = self.interrupted.notices[node.name]
+        let notice = self.fate(of: node.name).notice
         return notice?.isForRepair == false ? .reclaimed : .empty
     }
 
@@ -34,6 +34,6 @@ extension ClusterView {
     /// seconds.
     func isCertainlyRunning(_ deletion: MachineDeletion) -> Bool {
         guard let node = deletion.node else { return false }
-        return self.interrupted.notices[node].map { $0.takenMillis > self.now + 5000 } ?? true
+        return self.fate(of: node).notice.map { $0.takenMillis > self.now + 5000 } ?? true
     }
 }

@@ -25,9 +25,9 @@ extension ClusterView {
         for launch in self.launches.all {
             counts[launch.claim.pool, default: 0] += launch.claim.machines.count { machine in
                 guard let node = self.cluster.node(of: machine.id) else { return false }
-                if self.interrupted.notices[node.name] != nil { return false }
+                if self.isTaken(node.name) { return false }
                 return machine.phase == .leaving || cleared.contains(node.name)
-                    || self.scaleDowns[node.name].map { $0 != .cancelled } ?? false
+                    || self.fate(of: node.name).isClosed
             }
         }
         return counts

@@ -55,8 +55,7 @@ struct IdleNodes {
             for machine in launch.claim.machines(.joined) {
                 guard let name = view.cluster.nodeByMachine[machine], let node = view.nodes[name] else { continue }
                 guard !isArriving, !self.holders.contains(name), !self.wanted.contains(name),
-                    view.scaleDowns[name] == nil,
-                    view.interrupted.notices[name] == nil
+                    view.fate(of: name) == .stays
                 else { continue }
                 let since = view.scaleDowns.idleSince[name] ?? view.now
                 idle[name] = since

@@ -87,11 +87,11 @@ struct Anchors {
             return pod.schedulingPhase == .pending ? .waiting : .onSpot
         }
         guard let node = self.view.nodes[name], !node.isDown else { return .interrupted }
-        let hasNotice = self.view.interrupted.notices[name] != nil
+        let hasNotice = self.view.isTaken(name)
         if node.isSpot || self.view.claim(of: node)?.offering.capacityType == .spot {
             return hasNotice ? .interrupted : .onSpot
         }
-        return hasNotice || self.replaced.contains(name) || self.view.scaleDowns[name] ?? .cancelled != .cancelled
+        return self.replaced.contains(name) || self.view.fate(of: name).isClosed
             ? .moving : .offSpot
     }
 }

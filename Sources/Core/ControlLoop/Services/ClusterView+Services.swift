@@ -55,14 +55,14 @@ extension ClusterView {
     func impliedBudget(of service: ServiceKey, staying: Set<PodKey> = [], going: Set<PodKey> = []) -> ImpliedBudget {
         func serves(_ pod: PodState) -> Bool {
             guard let node = pod.node, !pod.isTerminating, self.nodes[node]?.isDown == false, !going.contains(pod.key),
-                self.interrupted.notices[node] == nil
+                !self.isTaken(node)
             else { return false }
             return self.decisions.evictions[pod.key] == nil || self.turns.pods.contains(pod.key)
                 || staying.contains(pod.key)
         }
         func isWhole(_ pods: [PodState]) -> Bool {
             guard let gang = self.gangs.gang(of: pods[0]) else { return true }
-            return GangStatus(self.gangs.groups(of: gang), members: pods).incompleteTopGroups.isEmpty
+            return self.state(of: gang, keeping: Set(pods.map(\.key))) == .whole
         }
         // Only a ReplicaSet creates a successor while the old pod is still terminating.
         let overlaps = service.name.hasPrefix("Deployment/") || service.name.hasPrefix("ReplicaSet/")

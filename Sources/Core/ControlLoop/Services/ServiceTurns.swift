@@ -81,7 +81,7 @@ struct ServiceTurns: Sendable {
             let pods = turn.pods.keys.sorted().compactMap { view.pods[$0]?.state }
             let isReady = pods.allSatisfy { $0.replica?.isReady == true }
             let isInterrupted = pods.compactMap(\.node).contains {
-                view.interrupted.notices[$0] != nil
+                view.isTaken($0)
             }
             if !wanted.contains(turn.pods) || isInterrupted
                 || !ledger.allowsLater(pods, for: .move)

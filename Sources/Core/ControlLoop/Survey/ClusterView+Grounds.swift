@@ -82,13 +82,13 @@ extension ClusterView {
     private func facts(of pod: ObservedPod) -> Grounds.Pod {
         Grounds.Pod(
             uid: pod.uid, place: self.place(of: pod), isBound: pod.state.node != nil, isLeaving: self.isLeaving(pod),
-            isInterrupted: self.place(of: pod).map { self.interrupted.notices[$0] != nil } ?? false,
+            isInterrupted: self.place(of: pod).map { self.isTaken($0) } ?? false,
             protection: EvictionCause.move.protection(of: pod.state, isYoung: false))
     }
 
     private func add(_ name: NodeName, to grounds: inout Grounds) {
         grounds.nodes[name] = self.nodes[name].map {
-            Grounds.Node(state: $0, isInterrupted: self.interrupted.notices[name] != nil, step: self.scaleDowns[name])
+            Grounds.Node(state: $0, fate: self.fate(of: name))
         }
     }
 

@@ -114,20 +114,20 @@ private struct Draft {
             self.add(Borrowers.survey(plan, self.view))
         }
         guard self.loop.managesNodes else {
-            self.loop.recovery.noteGangsOnTheirWay(nil)
+            self.loop.recovery.noteGangsOnTheirWay(nil, self.view)
             return CapacityDecision()
         }
 
         // 2. Decide what happens to interrupted gangs, and look ahead.
         self.add([.postponeNotices])
-        self.add([self.loop.interruptions.survey(snapshot, self.view)])
+        self.add([.answer(self.view.interruptionAnswers)])
         self.loop.templates.learn(from: self.view.seenNodes(snapshot))
         self.loop.templates.learn(from: self.loop.launches.market)
         let anchors = self.loop.isPaused ? [] : AnchorMoves.replicas(self.view)
         let anchorPods = Set(anchors.joined().map(\.key))
         let drains = DrainMoves(self.view)
         let outlook = try Outlook(plan, snapshot, movingOffSpot: anchorPods, drains: drains, self.view)
-        self.loop.recovery.noteGangsOnTheirWay(outlook)
+        self.loop.recovery.noteGangsOnTheirWay(outlook, self.view)
 
         // 3. Keep the launches and nodes that are needed, and give up the idle ones.
         let minimums = PoolMinimums(outlook, self.view)

@@ -15,8 +15,7 @@ struct Grounds: Equatable, Sendable {
 
     struct Node: Equatable {
         var state: NodeState
-        var isInterrupted: Bool
-        var step: ScaleDowns.Step?
+        var fate: NodeFate
     }
 
     /// Pods and nodes that do not exist are left out.

@@ -37,7 +37,7 @@ extension ClusterView {
                 guard node.health.state != .unreachable else { continue }
                 let isExpected = machine.phase == .expected
                 let mayStart =
-                    self.now < until && self.scaleDowns[node.name] == nil && !node.taints.contains(.unschedulable)
+                    self.now < until && self.fate(of: node.name) == .stays && !node.taints.contains(.unschedulable)
                 guard isExpected || mayStart && isIncomplete(node, offering) else { continue }
                 found[node.name] = (
                     offering, StartingNode(state: node, token: isExpected ? claim.token : nil, untilMillis: until)
@@ -57,7 +57,7 @@ extension ClusterView {
         }
         for node in snapshot.nodes {
             guard let seconds = node.healthFacts.upgradeEndSeconds, node.health.state != .unreachable,
-                found[node.name] == nil, self.scaleDowns[node.name] == nil,
+                found[node.name] == nil, self.fate(of: node.name) == .stays,
                 let offering = self.claim(of: node).flatMap({ self.templates.offering($0.offering, in: $0.pool) })
                     ?? self.templates.offering(of: node), self.isInPool(node, offering.pool)
             else { continue }

@@ -15,6 +15,8 @@ final class ClusterView: PodLocations, Sendable {
     let deadNodes: DeadNodes
     let turns: ServiceTurns
     let pinned: PinnedPods
+    /// See `PartialGangs.reported`.
+    let brokenGangs: [PodGroupKey: Instant]
     let pausedControllers: Set<ControllerKey>
     let templates: PoolTemplates
     let launches: NodeLaunches
@@ -31,6 +33,7 @@ final class ClusterView: PodLocations, Sendable {
         self.deadNodes = loop.deadNodes
         self.turns = loop.turns
         self.pinned = loop.pinned
+        self.brokenGangs = loop.partialGangs.reported
         self.pausedControllers = loop.pausedControllers
         self.templates = loop.templates
         self.launches = loop.launches
@@ -88,11 +91,6 @@ final class ClusterView: PodLocations, Sendable {
             .filter { $0.node.flatMap { self.nodes[$0] } != nil && !$0.isTerminating }
     }
 
-    /// Whether the gang has some `boundMembers`, but too few.
-    func hasLostMinimum(_ gang: PodGroupKey) -> Bool {
-        !GangStatus(self.gangs.groups(of: gang), members: self.boundMembers(of: gang)).incompleteTopGroups.isEmpty
-    }
-
     // MARK: Bought nodes
 
     /// The claim that contains the node's machine; nil if Berth does not own the machine.
@@ -139,8 +137,8 @@ final class ClusterView: PodLocations, Sendable {
     /// Whether the launch still waits for the pods of the node that it replaces. It waits no longer than a machine may
     /// take to join, and not for pods that an annotation keeps.
     func awaitsMove(_ launch: Launch) -> Bool {
-        guard let node = launch.claim.replaces, self.nodes[node] != nil, self.interrupted.notices[node] == nil,
-            !self.scaleDowns.isReplaced(node)
+        guard let node = launch.claim.replaces, self.nodes[node] != nil, !self.isTaken(node),
+            self.fate(of: node) != .replacing
         else {
             return false
         }

@@ -21,7 +21,7 @@ enum AnchorMoves {
 
     private static func mayLeave(_ pod: PodState, _ view: ClusterView) -> Bool {
         guard let node = pod.node.flatMap({ view.nodes[$0] }), view.claim(of: node) != nil else { return false }
-        return view.scaleDowns[node.name] == nil && view.obstacle(onNodesOf: [pod]) == nil
+        return view.fate(of: node.name) == .stays && view.obstacle(onNodesOf: [pod]) == nil
     }
 
     /// Proposes the moves whose nodes are ready.

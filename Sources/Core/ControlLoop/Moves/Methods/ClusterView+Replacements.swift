@@ -63,7 +63,7 @@ extension ClusterView {
         var workload = ReplacementPlanner.Workload(bought: [], pods: [])
         workload.isDrifted = self.nodes[first]?.isDrifted == true
         for (node, claim) in zip(nodes, claims) {
-            guard self.scaleDowns[node.name] == nil, self.interrupted.notices[node.name] == nil, node.slice == nil,
+            guard self.fate(of: node.name) == .stays, node.slice == nil,
                 !self.isDraining(node)
             else {
                 return nil
@@ -117,7 +117,7 @@ extension ClusterView {
     /// The nodes of a replacement; nil unless enough have joined, and none is about to go.
     func readyNodes(of claim: LaunchClaim) -> [NodeName]? {
         let nodes = claim.machines(.joined).compactMap { self.cluster.nodeByMachine[$0] }
-        let areUsable = nodes.allSatisfy { self.interrupted.notices[$0] == nil && self.scaleDowns[$0] == nil }
+        let areUsable = nodes.allSatisfy { self.fate(of: $0) == .stays }
         return areUsable && nodes.count >= claim.minCount ? nodes : nil
     }
 

@@ -61,8 +61,7 @@ extension Consolidation {
                 launch.seenMillis + view.configuration.restMillis)
             if launch.tries == 0, restsUntil > view.now { continue }
             for machine in launch.claim.machines(.joined) {
-                guard let node = view.cluster.node(of: machine), view.scaleDowns[node.name] == nil,
-                    view.interrupted.notices[node.name] == nil,
+                guard let node = view.cluster.node(of: machine), view.fate(of: node.name) == .stays,
                     self.state.occupancy[node.name] != nil, node.slice == nil,
                     !view.cluster.pods(on: node.name).contains(where: \.state.repeatsWork),
                     free.mayTakePods(of: node.name)

@@ -10,8 +10,8 @@ extension Consolidation {
         var idle: [NodeName: LaunchClaim] = [:]
         for launch in view.launches.all where launch.claim.machines(.expected).isEmpty {
             for machine in launch.claim.machines(.joined) {
-                guard let node = view.cluster.node(of: machine), view.scaleDowns[node.name] == nil,
-                    view.interrupted.notices[node.name] == nil, !view.awaitsMove(launch)
+                guard let node = view.cluster.node(of: machine), view.fate(of: node.name) == .stays,
+                    !view.awaitsMove(launch)
                 else { continue }
                 idle[node.name] = launch.claim
             }

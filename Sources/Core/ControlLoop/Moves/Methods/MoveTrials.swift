@@ -34,7 +34,7 @@ struct MoveTrials {
         guard let node = self.view.nodes[name], let claim = self.view.claim(of: node) else { return nil }
         let before: (ConsolidationPlanner.Limits, [NodePool]) = (self.limits, self.pools)
         // A closed node already counts as being scaled down. The trial must not count its removal twice.
-        if self.view.scaleDowns[name] != nil { self.count(1, in: claim.pool) }
+        if self.view.fate(of: name) != .stays { self.count(1, in: claim.pool) }
         guard let move = try self.move(off: self.view.owned(node, by: claim)) else {
             (self.limits, self.pools) = before
             return nil

@@ -88,7 +88,7 @@ struct Replacements: Sendable {
         var (candidates, leaving) = (MoveCandidates(view), view.leavingCounts)
         func expectMove(off nodes: [NodeName]) {
             candidates.add(nodes)
-            for name in nodes where view.interrupted.notices[name] == nil && !view.scaleDowns.isReplaced(name) {
+            for name in nodes where !view.isTaken(name) && view.fate(of: name) != .replacing {
                 if let pool = view.nodes[name].flatMap(view.claim)?.pool { leaving[pool, default: 0] += 1 }
             }
         }
