@@ -69,10 +69,11 @@ test-solver: ## optimised: all cases of the tests of the solver and the scheduli
 	BERTH_ALL_SEEDS=1 BERTH_TARGETS='$(SOLVER_TESTS)' \
 		$(SWIFT) test -c release $(RELEASE_FLAGS) -Xswiftc -DBERTH_CHECKS --scratch-path .build-seeds
 
-test-fresh-seeds: ## optimised: 600 simulations from SEED on, and 100 with --everything
+test-fresh-seeds: ## optimised: 1,000 simulations from SEED on; 300 of them are --crowded, and 100 have --everything
 	$(SWIFT) build -c release $(RELEASE_FLAGS) --product berth-loop
 	export BERTH_CHECKS=1; failed=0; \
 		.build/release/berth-loop seeds --from $(SEED) --seeds 600 --require-all-kinds || failed=$$?; \
+		.build/release/berth-loop seeds --from $(SEED) --seeds 300 --crowded || failed=$$?; \
 		.build/release/berth-loop seeds --from $(SEED) --seeds 100 --everything && exit $$failed
 
 fuzz: setup ## feed random bytes to everything that reads outside input

@@ -27,20 +27,14 @@ struct AuditorActionTests {
     }
 
     /// A replica that sees two nodes of 8 devices and these pods, and has planned for them.
-    private static func replica(_ pods: [ObservedPod], minMember: Int = 2, budget: Int? = nil) -> SimulatedReplica {
+    private static func replica(_ pods: [ObservedPod]) -> SimulatedReplica {
         var replica = SimulatedReplica(seed: 1, seesWhole: true)
         for node in [Self.n0, Self.n1] {
             replica.view.nodes[node] = .simulated(node.rawValue, Hardware(devices: 8), rack: "r0")
         }
         for pod in pods { replica.view.pods[pod.state.key] = pod }
-        let gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "gang"), minMember: minMember)
+        let gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "gang"), minMember: 2)
         if pods.contains(where: { $0.state.group == gang.key }) { replica.view.groups[gang.key] = gang }
-        if let budget {
-            replica.view.budgets = [
-                DisruptionBudget(
-                    namespace: "ml", name: "budget", selector: LabelSelector([]), disruptionsAllowed: budget)
-            ]
-        }
         let topology = Topology(levels: [TopologyLevel(name: "rack", labelKey: "rack")])
         _ = replica.loop.step([.observed(replica.view.cluster(topology))], atMillis: 0)
         _ = replica.loop.step([.tick], atMillis: 10_000)
@@ -57,45 +51,8 @@ struct AuditorActionTests {
 
     private static func finding(_ actions: [Action], by replica: SimulatedReplica) -> String? {
         var auditor = Auditor()
-        auditor.check(actions, of: replica, atMillis: 1)
+        auditor.check(actions, of: replica, QueuePolicy(), atMillis: 1)
         return auditor.finding
-    }
-
-    @Test("a gang that moves to cheaper machines in part")
-    func replacedInPart() {
-        let replica = Self.replica([Self.pod("a", on: Self.n0, gang: 2), Self.pod("b", on: Self.n1, gang: 2)])
-        let part = Self.finding(Self.evictions(["a": .replaced(Self.n0)]), by: replica)
-        #expect(part == "gang ml/gang is moved without ml/b at 1")
-        let whole = Self.evictions(["a": .replaced(Self.n0), "b": .replaced(Self.n0)])
-        #expect(Self.finding(whole, by: replica) == nil)
-    }
-
-    @Test("a member stays behind only with a later notice, and if the gang can run meanwhile", arguments: [1, 2])
-    func noticeOfMemberThatStays(minMember: Int) {
-        let pods = [Self.pod("a", on: Self.n0, gang: minMember), Self.pod("b", on: Self.n1, gang: minMember)]
-        let replica = Self.replica(pods, minMember: minMember)
-        for noticeMillis: Int64 in [100_000, 300_000] {
-            var auditor = Auditor()
-            auditor.notices = ["a": (pods[0].state, 200_000), "b": (pods[1].state, noticeMillis)]
-            auditor.check(Self.evictions(["a": .replaced(Self.n0)]), of: replica, atMillis: 320_000)
-            #expect((auditor.finding == nil) == (noticeMillis == 300_000 && minMember == 1))
-        }
-    }
-
-    @Test("a preemptor passes another team's higher priority only within its guarantee", arguments: [7, 8])
-    func takeBackOrPreemption(guarantee: Int) throws {
-        let pod = Self.pod("a", on: nil, devices: 8)
-        var placements = try #require(Self.replica([pod]).loop.published)
-        placements.plan.reservations = [
-            Reservation(group: nil, cause: .preemption, places: placements.plan.assignments, awaitedPods: [])
-        ]
-        var policy = QueuePolicy()
-        policy.guarantees = ["ml": guarantee]
-        let entry = QueueEntry(
-            group: nil, pods: [pod.state.key], owner: "ml", priority: 0, deviceCount: 8, waitingSinceSeconds: 0,
-            start: .unknown(.awaitsTermination))
-        let shares = TeamShares(holders: [], policy: policy)
-        #expect(Auditor.holdsByGuarantee(entry, in: placements, shares) == (guarantee == 8))
     }
 
     // MARK: Releases
@@ -128,66 +85,6 @@ struct AuditorActionTests {
         #expect(start(["a"]) == "gang ml/gang is released with 1 of at least 2 members at 1")
     }
 
-    @Test("a pod that takes capacity which is held for another workload, by each mechanism")
-    func heldCapacity() throws {
-        let pod = Self.pod("a", on: nil, devices: 8)
-        var placements = try #require(Self.replica([pod]).loop.published)
-        let place = try #require(placements.plan.assignments.first)
-        let hold = StandIn(for: .gang(PodGroupKey(namespace: "ml", name: "gang")), because: .spare)
-        let standIn = pod.state.standingIn(hold, number: 0, on: place.node, .standard)
-        placements.snapshot = ClusterSnapshot(nodes: Array(placements.snapshot.nodes), pods: [pod.state, standIn])
-        let target = Self.target("a")
-        for kind in [Action.Kind.bind(target, place), .release(target, place), .nominate(target, place.node)] {
-            var auditor = Auditor()
-            auditor.checkStandIns(
-                [Action(id: ActionID(rawValue: 1), kind: kind)], in: placements, .standard, atMillis: 1)
-            #expect(auditor.finding?.hasPrefix("ml/a takes the capacity of ml/gang") == true)
-        }
-    }
-
-    @Test("a pod backfills a gang's kept node only if it ends before the gang can start")
-    func backfilledCapacity() throws {
-        let gang = PodGroupKey(namespace: "ml", name: "gang")
-        for (limit, until) in [(60, 100), (600, 100), (60, nil), (nil, 100)] as [(Int64?, Int64?)] {
-            let pod = Self.pod("a", on: nil, devices: 8) { $0.runTime = RunTime(limitSeconds: limit) }
-            var placements = try #require(Self.replica([pod]).loop.published)
-            let place = try #require(placements.plan.assignments.first)
-            let hold = StandIn(for: .gang(gang), because: .lostMember)
-            let standIn = pod.state.standingIn(hold, number: 0, on: place.node, .standard)
-            placements.snapshot = ClusterSnapshot(nodes: Array(placements.snapshot.nodes), pods: [pod.state, standIn])
-            var reservation = Reservation(group: gang, cause: .lostMember, places: [place], awaitedPods: [])
-            reservation.lendsUntilSeconds = until
-            placements.plan.reservations = [reservation]
-            var auditor = Auditor()
-            let bind = Action(id: ActionID(rawValue: 1), kind: .bind(Self.target("a"), place))
-            auditor.checkStandIns([bind], in: placements, .standard, atMillis: 1)
-            #expect((auditor.finding == nil) == (limit == 60 && until != nil))
-        }
-    }
-
-    @Test(
-        "the first in the queue needs no reservation only if kube-scheduler's nominees leave it too little",
-        arguments: [false, true])
-    func keptCapacity(isPlanned: Bool) {
-        let waiting = Self.pod("a", on: nil, devices: 8).state
-        let entry = QueueEntry(
-            group: nil, pods: [waiting.key], owner: "ml", priority: 0, deviceCount: 8, waitingSinceSeconds: 1,
-            start: .unknown(.noRunTimes))
-        func isExcused(keeping names: [NodeName]) -> Bool {
-            let nominees = names.map { name in
-                var pod = Self.pod("for-\(name)", on: nil, devices: 1).state
-                (pod.schedulingPhase, pod.nominatedNode) = (isPlanned ? .pending : .foreignScheduler("other"), name)
-                return pod
-            }
-            let nodes = ["n0", "n1"].map { NodeState.simulated($0, Hardware(devices: 8), rack: nil) }
-            return Auditor.needsKeptCapacity(entry, in: ClusterSnapshot(nodes: nodes, pods: [waiting] + nominees)) {
-                isPlanned && $0 != waiting.key
-            }
-        }
-        #expect(!isExcused(keeping: [Self.n0]))
-        #expect(isExcused(keeping: [Self.n0, Self.n1]))
-    }
-
     @Test("a gang member that passes the extender without enough peers")
     func tornGangAtExtender() throws {
         let pods = [Self.pod("a", on: nil, gang: 2), Self.pod("b", on: nil, gang: 2)]
@@ -214,26 +111,6 @@ struct AuditorActionTests {
         #expect(world.auditor.finding?.hasPrefix("n0 is over-committed by Berth: 2 nvidia.com/gpu too few") == true)
     }
 
-    @Test("a pod that may still be bound or evicted, and that the next plan does not count as such")
-    func forgottenCall() {
-        var store = SimulatedStore(topology: Topology())
-        store.create(Self.pod("a", on: nil).state, mechanism: .binding)
-        store.create(Self.pod("b", on: Self.n1).state, mechanism: .binding)
-        let pods = store.pods.mapValues(\.observed)
-        let place = Assignment(pod: Self.key("a"), node: Self.n0)
-        for (name, words) in [("a", "may still come to n0"), ("b", "may still be evicted, and is counted on")] {
-            var replica = Self.replica(Array(pods.values))
-            let target = PodTarget(key: Self.key(name), uid: pods[Self.key(name)]?.uid ?? "", version: 1)
-            replica.noteAsked(
-                Action(
-                    id: ActionID(rawValue: 1),
-                    kind: name == "a" ? .bind(target, place) : .evict(target, .preempted(for: Self.key("a")))))
-            var auditor = Auditor()
-            auditor.checkFacts(replica, store, atMillis: 1)
-            #expect(auditor.finding?.contains(words) == true)
-        }
-    }
-
     // MARK: Evictions
 
     @Test("an eviction for a pod that is no more important, does not wait, or finds its victim gone")
@@ -253,19 +130,6 @@ struct AuditorActionTests {
         #expect(
             finding(victim: victim, preemptor: Self.pod("p", on: nil))
                 == "ml/v is evicted for ml/p, which is no more important, at 1")
-    }
-
-    @Test("evictions beyond a budget, and a repeated one that takes a gang below its minimum")
-    func limits() {
-        let preemptor = Self.pod("p", on: nil, priority: 10, devices: 8)
-        let gang = [Self.pod("a", on: Self.n0, gang: 2), Self.pod("b", on: Self.n1, gang: 2)]
-        let actions = Self.evictions(["a": .preempted(for: Self.key("p"))])
-        #expect(
-            Self.finding(actions, by: Self.replica([preemptor, gang[0]], budget: 0))
-                == "1 evictions where budget allows 0, at 1")
-        var replica = Self.replica([preemptor] + gang)
-        for action in actions { replica.noteAsked(action) }
-        #expect(Self.finding(actions, by: replica) == "gang ml/gang is left with 1 of at least 2 members at 1")
     }
 
     @Test("a running pod that is evicted because of its node, and a whole gang that is evicted as incomplete")
@@ -292,34 +156,17 @@ struct AuditorActionTests {
         }
     }
 
-    // MARK: Moves for money
-
-    @Test("a move against a mark or a budget, of a gang in part, of two nodes at once, or to no place")
+    @Test("a move against a mark, or of work that would repeat")
     func moves() {
-        func finding(
-            _ moved: KeyValuePairs<String, EvictionReason>, _ pods: [ObservedPod], budget: Int? = nil
-        )
-            -> String?
-        {
-            Self.finding(Self.evictions(moved), by: Self.replica(pods, budget: budget))
+        func finding(_ change: (inout PodState) -> Void) -> String? {
+            var auditor = Auditor()
+            auditor.checkEviction(
+                of: Self.pod("a", on: Self.n0, change), .consolidated(Self.n0), ChaosWorld(seed: 1, options: .plain))
+            return auditor.finding
         }
-        let pod = Self.pod("a", on: Self.n0)
-        let off = EvictionReason.consolidated(Self.n0)
-        #expect(finding(["a": off], [pod]) == nil)
-        #expect(
-            finding(["a": off], [Self.pod("a", on: Self.n0) { $0.refusesDisruption = true }])
-                == "ml/a is moved against its mark at 1")
-        #expect(
-            finding(["a": off], [pod], budget: 0) == "the budget budget does not allow what is moved off [n0] at 1")
-        #expect(
-            finding(["a": off], [Self.pod("a", on: Self.n0, gang: 2), Self.pod("b", on: Self.n1, gang: 2)])
-                == "gang ml/gang is moved without ml/b at 1")
-        #expect(
-            finding(["a": off, "b": .consolidated(Self.n1)], [pod, Self.pod("b", on: Self.n1)])
-                == "[n0, n1] are emptied at once at 1")
-        #expect(
-            finding(["a": off], [pod, Self.pod("b", on: Self.n1, devices: 8)])
-                == "ml/a is moved off [n0] and has no place at 1")
+        #expect(finding { _ in } == nil)
+        #expect(finding { $0.refusesDisruption = true }?.hasPrefix("ml/a has do-not-disrupt") == true)
+        #expect(finding { $0.stopCost = StopCost(.noCheckpoints) } == "ml/a repeats its work to save money at 0")
     }
 
     // MARK: Calls and devices

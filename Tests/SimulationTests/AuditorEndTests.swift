@@ -1,4 +1,3 @@
-import CapacityPlanner
 import ControlLoop
 import SchedulingModel
 import Testing
@@ -63,14 +62,36 @@ struct AuditorEndTests {
                 world.store.create(waiting.pod(0), mechanism: .binding)
             }
         }
-        #expect(finding(nil, Self.workload("w")) == "ml/w-0 could stand on n0 and still waits")
+        #expect(finding(nil, Self.workload("w")) == "ml/w-0 fits and still waits")
         #expect(finding(Self.workload("v"), Self.workload("w")) == nil)
         #expect(
             finding(Self.workload("v"), Self.workload("w", priority: 10))
-                == "ml/w-0 could get capacity by evicting [ml/v-0] and still waits")
+                == "ml/w-0 could preempt lower priorities and still waits")
         #expect(
             finding(Self.workload("v", minMember: 2), Self.workload("w"))
-                == "gang ml/v holds capacity with 1 of at least 2 members")
+                == "gang ml/v is below its minimum, and keeps ml/w-0 waiting")
+    }
+
+    @Test("a gang fits only if all of its minimum does, in one rack if it needs that", arguments: ["r0", "r1"])
+    func waitingGang(rack: String) {
+        let finding = Self.finding { world in
+            var gang = Self.workload("w", minMember: 2)
+            gang.requiredLevel = 0
+            world.store.put(NodeState.simulated("n1", Hardware(devices: 8), rack: rack))
+            if let group = gang.podGroup { world.store.put(group) }
+            for index in 0...1 { world.store.create(gang.pod(index), mechanism: .binding) }
+        }
+        #expect(finding == (rack == "r0" ? "ml/w-0 fits and still waits" : nil))
+    }
+
+    @Test("a taint that stays on a node which Berth has not bought")
+    func leftTaint() {
+        let finding = Self.finding { world in
+            var node = NodeState.simulated("n1", Hardware(devices: 8), rack: "r0")
+            node.taints = [.emptying]
+            world.store.put(node)
+        }
+        #expect(finding == "n1 keeps \(Taint.scaleDown.key)")
     }
 
     // MARK: Bought nodes
@@ -152,33 +173,11 @@ struct AuditorEndTests {
                 _ = world.cloud.replace(m0, atMillis: 1)
                 world.store.remove(NodeName("m0"))
                 world.store.removeClaim("t")
-                if isForgotten { world.auditor.forgottenMachines = [m0] }
+                world.auditor.hasUnrecordedMachine = isForgotten
             }
         }
         #expect(finding(isForgotten: false) == "machine m1 of  is in no claim")
         #expect(finding(isForgotten: true) == nil)
-    }
-
-    @Test("a successor without a claim, unless Berth has adopted an untraceable one after that loss")
-    func exchangedSuccessor() {
-        func finding(isForgotten: Bool, isLostFirst: Bool) -> String? {
-            Self.bought { world in
-                guard let other = world.cloud.make(Self.spot, of: "gpus", token: "u", atMillis: 0) else { return }
-                world.cloud.end(other)
-                if isLostFirst { world.cloud.end(MachineID("m0")) }
-                guard let adopted = world.cloud.replace(other, atMillis: 1) else { return }
-                world.auditor.noteRecord(of: Self.claim([adopted.rawValue]), in: world.cloud)
-                world.deleteMachine(adopted)
-                if !isLostFirst { world.cloud.end(MachineID("m0")) }
-                _ = world.cloud.replace(MachineID("m0"), atMillis: 2)
-                world.store.remove(NodeName("m0"))
-                world.store.removeClaim("t")
-                if isForgotten { world.auditor.forgottenMachines = [other] }
-            }
-        }
-        #expect(finding(isForgotten: false, isLostFirst: true) == "machine m3 of  is in no claim")
-        #expect(finding(isForgotten: true, isLostFirst: false) == "machine m3 of  is in no claim")
-        #expect(finding(isForgotten: true, isLostFirst: true) == nil)
     }
 
     @Test("an empty successor that Berth cannot trace, and does not report")
@@ -190,7 +189,7 @@ struct AuditorEndTests {
             if let node = successor.flatMap(world.cloud.node) { world.store.put(node) }
             world.store.remove(NodeName("m0"))
             world.store.removeClaim("t")
-            world.auditor.forgottenMachines = [m0]
+            world.auditor.hasUnrecordedMachine = true
         }
         #expect(finding == "machine m1 is empty and in no claim, and no plan says so")
     }
@@ -209,7 +208,7 @@ struct AuditorEndTests {
             world.store.create(pod, mechanism: .binding)
             world.store.create(Self.workload("w").pod(0), mechanism: .binding)
         }
-        #expect(finding == "1 x box-8 spot in a would serve [ml/w-0], which wait")
+        #expect(finding == "box-8 spot in a would serve ml/w-0, which waits")
     }
 
     @Test("more machines than the pool allows")
@@ -251,8 +250,6 @@ struct AuditorEndTests {
         var claim = Self.claim(["m1"], token: "u")
         claim.replaces = NodeName("m0")
         _ = world.store.record(claim)
-        (world.leaseHolder, world.replicas) = (0, [SimulatedReplica(seed: 1, seesWhole: true)])
-        world.replicas[0].isAlive = true
         return (world, claim)
     }
 
@@ -262,17 +259,6 @@ struct AuditorEndTests {
         var auditor = Auditor()
         auditor.checkSaving(of: claim, world)
         #expect(auditor.finding?.contains("saves nothing") == true)
-    }
-
-    @Test("a replacement that stands unused beside the old machine")
-    func doublePayment() {
-        var (world, auditor) = (Self.replacing().world, Auditor())
-        auditor.replacementTokens = ["u"]
-        for (step, isFinding) in [(0, false), (Auditor.doublePaymentMillis, false), (1, true)] {
-            world.now += step
-            auditor.checkDoublePayment(world)
-            #expect((auditor.finding?.contains("both paid for") == true) == isFinding)
-        }
     }
 
     @Test("a taint that cluster-autoscaler would copy")

@@ -19,7 +19,8 @@ struct AuditorTests {
     @Test(
         "a deliberately broken rule is found", .allSeedsOnly,
         arguments: [
-            (BrokenRule.forgetsRefusals, "is bought again"), (.keepsIdleNodes, "is empty and was not scaled down"),
+            (BrokenRule.forgetsRefusals, "calls about the refused offering"),
+            (.keepsIdleNodes, "is empty and was not scaled down"),
             (.ignoresSuccessors, "is in no claim"),
         ])
     func finds(rule: BrokenRule, words: String) {
@@ -53,30 +54,6 @@ struct AuditorTests {
         var options = ChaosOptions.plain
         (options.seller, options.nodesFallShort) = (.cloud, true)
         #expect(ChaosRun.run(seed: seed, options: options).finding == nil)
-    }
-
-    @Test("a purchase is found if an existing node of the same kind shows that the pods do not fit")
-    func vainPurchase() throws {
-        var generator = SeededGenerator(seed: 1)
-        var cloud = SimulatedCloud.any(&generator, of: .cloud, isClaimed: false)
-        let offering = try #require(cloud.pools[0].offerings.first)
-        cloud.setCapacity(1, of: offering.key)
-        let made = cloud.make(offering.key, of: "gpus", token: "t", atMillis: 0)
-        let machine = try #require(made)
-        let node = try #require(cloud.instances[machine].flatMap(cloud.node))
-        func finding(cpuMillis: Int64, _ nodes: [NodeState]) -> String? {
-            var workload = SimulatedWorkload(name: "w", podCount: 1, devicesPerPod: 1, priority: 0, mechanism: .gate)
-            workload.cpuMillis = cpuMillis
-            let pod = workload.pod(0)
-            let purchase = Purchase(
-                pool: "gpus", offering: offering.key, nodeCount: 1, pricePerHourMicroUSD: 1,
-                expectedCostPerHourMicroUSD: 1, onDemandPricePerHourMicroUSD: 1, group: nil, pods: [pod.key])
-            return Auditor.vainPurchase(
-                purchase, by: ClusterSnapshot(nodes: nodes, pods: [pod]), cloud, settledBefore: 0)
-        }
-        #expect(finding(cpuMillis: 68_000, [node])?.contains("as m0 shows") == true)
-        #expect(finding(cpuMillis: 68_000, []) == nil)
-        #expect(finding(cpuMillis: 1000, [node]) == nil)
     }
 
     @Test("a machine that is deleted while pods run on it is found, and an incomplete gang that no plan explains")

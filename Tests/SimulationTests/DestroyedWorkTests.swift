@@ -100,17 +100,6 @@ struct DestroyedWorkTests {
         }
     }
 
-    @Test("a gang stays whole if a policy refuses the eviction of one member")
-    func refusedMember() {
-        Self.expect(.skipsDryRuns, isFoundAs: "gang ml/gang is torn") { world in
-            world.add("gang", members: 3)
-            world.store.guards[world.workloads[0].podKey(2)] = .policy
-            world.pass(seconds: 60)
-            world.add("urgent") { $0.priority = 10 }
-            world.pass(seconds: 60)
-        }
-    }
-
     @Test("no capacity stays held for a move whose dry run was refused")
     func refusedMove() {
         var world = ChaosWorld(calmWith: .cloud, breaking: nil)
@@ -120,23 +109,7 @@ struct DestroyedWorkTests {
         world.store.put(NodeState.simulated("n0", Hardware(devices: 8), rack: "a"))
         world.pass(seconds: 60)
         #expect(world.trace.contains { $0.contains("denied by a policy") })
-        #expect(world.replicas[0].loop.placements?.plan.reservations.count == 0)
-    }
-
-    @Test("a member that runs on for minutes after its peer's eviction is found")
-    func forgottenMember() throws {
-        var world = ChaosWorld(calmWith: .cloud, breaking: nil)
-        world.add("gang", members: 2)
-        world.pass(seconds: 60)
-        let victim = try #require(world.store.podsByKey.first).observed
-        _ = world.store.evict(victim.state.key, uid: victim.uid)
-        var auditor = Auditor()
-        auditor.checkEviction(of: victim, .consolidated(NodeName("m0")), world)
-        for (millis, isFound) in [(Auditor.tearMillis, false), (1, true)] {
-            world.now += millis
-            auditor.checkTornGangs(world)
-            #expect((auditor.finding?.contains("ml/gang-1 still runs") == true) == isFound)
-        }
+        #expect(world.replicas[0].published?.plan.reservations.count == 0)
     }
 }
 
@@ -177,6 +150,7 @@ extension ChaosWorld {
         let end = self.now + seconds * 1000
         self.spreadChanges()
         if let finding = self.run(untilMillis: end) { self.auditor.report(finding) }
+        self.measureWaste(untilMillis: end)
         self.now = end
     }
 }

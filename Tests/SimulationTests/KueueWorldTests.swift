@@ -14,15 +14,12 @@ struct KueueWorldTests {
     func holds(seed: UInt64) { #expect(ChaosRun.run(seed: seed, options: Self.options).finding == nil) }
 
     @Test(
-        "the auditor finds a second purchase for one request, and nodes that are kept for a deleted one", .allSeedsOnly,
-        arguments: [
-            (BrokenRule.ignoresPodsOfRequests, "nodes are bought twice for"), (.ignoresDeletedRequests, "is kept for"),
-        ])
-    func finds(rule: BrokenRule, words: String) {
+        "a second purchase for one request, and nodes that are kept for a deleted one, raise the waste", .allSeedsOnly,
+        arguments: [BrokenRule.ignoresPodsOfRequests, .ignoresDeletedRequests])
+    func finds(rule: BrokenRule) {
         var options = Self.options
-        (options.seller, options.brokenRule, options.chaosMillis) = (.cloud, rule, 10_000)
+        (options.seller, options.chaosMillis) = (.cloud, 10_000)
         (options.deviceClaims, options.hasDaemonSets, options.nodesFallShort) = (false, false, false)
-        #expect(
-            (UInt64(1)...100).contains { ChaosRun.run(seed: $0, options: options).finding?.contains(words) == true })
+        #expect(options.rises(breaking: rule, seeds: 1...60).contains("unused machines"))
     }
 }

@@ -25,12 +25,18 @@ struct NeighbourWorldTests {
             (.ignoresPoolLimits, .karpenter, "raises nvidia.com/gpu"),
             (.ignoresExpiry, .karpenter, "without a known end"),
             (.takesThrottlingForFailure, .karpenter, "only throttles"),
-            (.ignoresNeighbour, .karpenter, "bought for the ordinary pods"),
             (.writesFormerTaints, .autoscaler, "has copied the taint"),
         ])
     func finds(rule: BrokenRule, seller: NodeSeller, words: String) {
         let found = (UInt64(1)...200).lazy.map { Self.run($0, seller, breaking: rule).finding }
         #expect(found.contains { $0?.contains(words) == true })
+    }
+
+    @Test("purchases for the other autoscaler's pods raise the waste", .allSeedsOnly)
+    func secondPurchase() {
+        var options = ChaosOptions.plain
+        (options.hasNeighbour, options.seller) = (true, .karpenter)
+        #expect(options.rises(breaking: .ignoresNeighbour, seeds: 1...40).contains("unused machines"))
     }
 
     @Test("a machine that is kept for a small pod without devices is found", arguments: [0, 1])

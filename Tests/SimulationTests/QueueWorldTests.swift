@@ -20,11 +20,10 @@ struct QueueWorldTests {
         #expect(ChaosRun.run(seed: seed, options: options).finding == nil)
     }
 
-    @Test("the auditor finds work that waits past its bound", .allSeedsOnly)
+    @Test("work that reserves nothing raises the overdue waits", .allSeedsOnly)
     func findsOverdueWork() {
         var options = ChaosOptions.plain
-        (options.hasStreams, options.brokenRule) = (true, .reservesNothing)
-        let findings = (UInt64(1)...200).lazy.compactMap { ChaosRun.run(seed: $0, options: options).finding }
-        #expect(findings.contains { $0.contains("waits past its bound") })
+        options.hasStreams = true
+        #expect(options.rises(breaking: .reservesNothing, seeds: 1...60).contains("overdue waits"))
     }
 }

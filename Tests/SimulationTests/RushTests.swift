@@ -10,16 +10,25 @@ struct RushTests {
         return options
     }
 
-    @Test("every machine is used", arguments: Sample.first(1, of: UInt64(1)...30))
-    func holds(seed: UInt64) { #expect(ChaosRun.run(seed: seed, options: Self.options).finding == nil) }
+    @Test("every rule holds, and without faults every machine is used", arguments: Sample.first(1, of: UInt64(3)...32))
+    func holds(seed: UInt64) {
+        #expect(ChaosRun.run(seed: seed, options: Self.options.inBatch(seed: seed)).finding == nil)
+    }
 
-    @Test(
-        "the auditor finds a machine that is bought twice, and one for a pod that may not start", .allSeedsOnly,
-        arguments: [(BrokenRule.forgetsJoiningNodes, "had other nodes"), (.buysWithoutGuarantees, "did not start")])
-    func finds(rule: BrokenRule, words: String) {
+    @Test("without faults, a machine that is bought twice is found", .allSeedsOnly)
+    func boughtTwice() {
         var options = Self.options
-        (options.brokenRule, options.hasTeams) = (rule, rule == .buysWithoutGuarantees)
+        (options.brokenRule, options.hasTeams, options.isFaultless) = (.forgetsJoiningNodes, false, true)
         #expect(
-            (UInt64(1)...200).contains { ChaosRun.run(seed: $0, options: options).finding?.contains(words) == true })
+            (UInt64(1)...200).contains {
+                ChaosRun.run(seed: $0, options: options).finding?.contains("no pod has used") == true
+            })
+    }
+
+    @Test("machines for pods that may not start raise the waste", .allSeedsOnly)
+    func boughtInVain() {
+        var options = Self.options
+        options.hasTeams = true
+        #expect(options.rises(breaking: .buysWithoutGuarantees, seeds: 1...60).contains("unused machines"))
     }
 }

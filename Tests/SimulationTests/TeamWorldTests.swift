@@ -13,40 +13,39 @@ struct TeamWorldTests {
         #expect(ChaosRun.run(seed: seed, options: options).finding == nil)
     }
 
-    @Test("the auditor finds an eviction within a guarantee, and owners that take turns")
+    @Test("the auditor finds an eviction within a guarantee")
     func finds() {
-        var (policy, reclaims) = (QueuePolicy.standard, Reclaims())
+        var policy = QueuePolicy.standard
         var (a, b) = (PodState.gpu("a", count: 8), PodState.gpu("b", count: 8))
         (a.labels, b.labels, policy.ownerLabel, policy.guarantees) = (
             ["app": "a"], ["app": "b"], "app", ["a": 8, "b": 8]
         )
-        let within = reclaims.note(a, for: b, TeamShares(holders: [a], policy: policy))
-        let turns = [(a, b), (b, a), (a, b)].map {
-            reclaims.note($0, for: $1, TeamShares(holders: [$0, $0], policy: policy))
+        let faults = [[a], [a, a]].map {
+            Auditor.fault(ofTakingBack: a, for: b, TeamShares(holders: $0, policy: policy))
         }
-        #expect(within == "ml/a is evicted within the guarantee of a")
-        #expect(turns == [nil, nil, "a and b evict each other in turn"])
+        #expect(faults == ["ml/a is evicted within the guarantee of a", nil])
     }
 
     @Test("the auditor finds a replica that is evicted in place of a borrowing job")
     func replicaFirst() {
-        var (policy, reclaims) = (QueuePolicy.standard, Reclaims())
+        var policy = QueuePolicy.standard
         policy.guarantees = ["ml": 8]
         let (replica, job) = (PodState.replica("chat", gpus: 4, on: "n1"), PodState.gpu("job", count: 8, on: "n2"))
-        let finding = reclaims.note(replica, for: job, TeamShares(holders: [replica, job], policy: policy))
+        let finding = Auditor.fault(
+            ofTakingBack: replica, for: job, TeamShares(holders: [replica, job], policy: policy))
         #expect(finding == "replica ml/chat is evicted, although only the jobs of ml borrow")
     }
 
     @Test("the auditor wants a protected gang to shrink before a replica is evicted", arguments: [1, 2])
     func extraMemberFirst(minimum: Int) {
-        var (policy, reclaims) = (QueuePolicy.standard, Reclaims())
+        var policy = QueuePolicy.standard
         policy.guarantees = ["ml": 8]
         let replica = PodState.replica("chat", gpus: 4, on: "n1")
         let gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: minimum)
         var members = ["g-0", "g-1"].map { PodState.gpu($0, count: 4, on: "n2", group: "g") }
         members[0].refusesDisruption = true
-        let finding = reclaims.note(
-            replica, for: .gpu("other", count: 4),
+        let finding = Auditor.fault(
+            ofTakingBack: replica, for: .gpu("other", count: 4),
             TeamShares(holders: [replica] + members, policy: policy, groups: [gang.key: gang]))
         #expect((finding != nil) == (minimum == 1))
     }
@@ -109,7 +108,9 @@ struct TeamWorldTests {
         #expect(finding?.contains("waits within its guarantee") == planted.map { _ in true }, "\(finding ?? "")")
     }
 
-    @Test("a crashed gang that loses its nodes to newer work is found", arguments: [nil, BrokenRule.ignoresCrashes])
+    @Test(
+        "a crashed gang that loses its nodes to newer work shows as an overdue wait",
+        arguments: [nil, BrokenRule.ignoresCrashes])
     func crashedGang(planted: BrokenRule?) {
         var world = Self.company(breaking: planted)
         world.add("gang", members: 3) { $0.job = SimulatedJob(backoffLimit: 20, countsEvictions: true) }
@@ -117,8 +118,8 @@ struct TeamWorldTests {
         world.add("rival") { $0.devicesPerPod = 1 }
         world.pass(seconds: 30)
         for rank in 0..<3 { world.store.remove(world.workloads[0].podKey(rank)) }
-        world.pass(seconds: 100)
-        let finding = world.auditor.finding
-        #expect(finding?.contains("loses its room") == planted.map { _ in true }, "\(finding ?? "")")
+        world.pass(seconds: 400)
+        #expect(world.auditor.finding == nil)
+        #expect((world.auditor.meter.waste.overdueSeconds > 200) == (planted != nil), "\(world.auditor.meter.waste)")
     }
 }

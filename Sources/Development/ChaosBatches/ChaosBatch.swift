@@ -23,12 +23,22 @@ package struct ChaosBatch: ParsableArguments {
     @Flag(help: "Let work arrive together at a cloud without faults in every cluster, not only in every seventh.")
     var rush: Bool = false
 
+    @Flag(help: "Fill every cluster, and aim drains, notices, preemptions and take-backs at the same gangs.")
+    var crowded: Bool = false
+
+    @Option(
+        help: "Keep the work and the disturbances, and change the delays. This shows the noise in the sums of waste.")
+    var variant: UInt64 = 0
+
     package init() {}
 
     package func validate() throws {
         guard self.seeds > 0 else { throw ValidationError("--seeds must be at least 1") }
         guard !self.from.addingReportingOverflow(self.seeds).overflow else {
             throw ValidationError("--from and --seeds together are too large")
+        }
+        guard !self.crowded || !(self.rush || self.everything || self.nodesFallShort) else {
+            throw ValidationError("--crowded cannot be combined with --rush, --everything or --nodes-fall-short")
         }
     }
 
@@ -42,19 +52,22 @@ package struct ChaosBatch: ParsableArguments {
         var options = ChaosOptions()
         options.keepsTrace = self.trace
         options.nodesFallShort = self.nodesFallShort ? true : nil
-        options.hasEverything = self.everything
-        let flags =
-            (self.nodesFallShort ? "--nodes-fall-short " : "") + (self.everything ? "--everything " : "")
-            + (self.rush ? "--rush " : "") + "--trace"
+        (options.hasEverything, options.isRush, options.isCrowded) = (self.everything, self.rush, self.crowded)
+        options.variant = self.variant
+        let given: KeyValuePairs<String, Bool> = [
+            "--nodes-fall-short": self.nodesFallShort, "--everything": self.everything, "--rush": self.rush,
+            "--crowded": self.crowded, "--variant \(self.variant)": self.variant != 0, "--trace": true,
+        ]
+        let flags: String = given.filter(\.value).map(\.key).joined(separator: " ")
         let setting: String? = ProcessInfo.processInfo.environment["BERTH_CHECKS"]
         let checksState: Bool = setting == "1" || (StateChecks.areEnabled && setting != "0")
         var summary = ChaosSummary()
         for seed in self.from..<self.from + self.seeds {
-            options.isRush = self.rush || seed % 7 == 5 && !self.everything && !self.nodesFallShort
-            options.scene = self.rush || self.everything || self.nodesFallShort ? nil : Scene(seed: seed)
             // A failed check traps, so its seed cannot be named afterwards.
             if setting == "1" { write("checking seed \(seed)\n") }
-            let outcome = StateChecks.run(enabled: checksState) { ChaosRun.run(seed: seed, options: options) }
+            let outcome = StateChecks.run(enabled: checksState) {
+                ChaosRun.run(seed: seed, options: options.inBatch(seed: seed))
+            }
             summary.add(outcome)
             if self.trace { write("trace of seed \(seed); each line begins with the time in milliseconds\n") }
             for line in outcome.trace { write(line + "\n") }

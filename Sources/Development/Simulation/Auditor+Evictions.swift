@@ -18,51 +18,71 @@ struct Departures {
     }
 }
 
-/// Judges the evictions that have happened by the true state of the world, whatever Berth has seen or intended.
+/// Harm by evictions: work that ends, a protected pod that goes, and a service that loses its last ready replica.
 extension Auditor {
-    struct Tear {
-        let victim: PodKey
-        /// The members that were left running.
-        let survivors: [ObservedPod]
-        var sinceMillis: Int64
-    }
-
     /// Berth cannot react to a change that is younger: its watch lags, and its calls take time.
     private static let reactionMillis: Int64 = 5000
-    /// How long the rest of a gang may outlast an evicted member while nothing hinders Berth: three of the longest back-offs.
-    static let tearMillis: Int64 = 180_000
+    /// The warning before a last replica is taken back: an hour, less the time that its calls may take.
+    private static let warningMillis: Int64 = 3_400_000
 
+    /// What is wrong with the reason of a requested eviction, by what the replica has seen.
+    static func fault(ofEvicting victim: PodState, _ reason: EvictionReason, by replica: SimulatedReplica) -> String? {
+        switch reason {
+        case .preempted(let key):
+            guard victim.node != nil else { return "\(victim.key) is evicted for \(key) and does not run" }
+            guard let preemptor = replica.state(of: key), preemptor.node == nil else {
+                return "\(victim.key) is evicted for \(key), which does not wait"
+            }
+            guard victim.priority >= preemptor.priority else { return nil }
+            return "\(victim.key) is evicted for \(key), which is no more important"
+        case .pinnedToLostNode, .pinnedWithoutRoom:
+            return victim.node == nil ? nil : "\(victim.key) is evicted as \(reason) and runs"
+        case .gangIncomplete(let gang), .gangBroken(let gang):
+            guard replica.stayingCount(of: gang) >= replica.view.groups[gang]?.minMember ?? .max else { return nil }
+            return "\(victim.key) is evicted with its gang, which is whole"
+        case .interrupted, .consolidated, .gangMoves, .moved, .notStarted, .overran, .replaced, .leavesSpot,
+            .aboveGuarantee:
+            return nil
+        }
+    }
+
+    /// Judges an eviction that has happened by the true state of the world, whatever Berth has seen or intended.
+    ///
     /// - Parameter pod: The pod as it was before its eviction.
     mutating func checkEviction(of pod: ObservedPod, _ reason: EvictionReason, _ world: ChaosWorld) {
+        self.census.countEviction(reason)
+        self.meter.noteEviction(of: pod.state, reason, world)
+        self.checkPause(evicting: pod, reason, world)
+        self.checkDrain(evicting: pod, reason, world)
         self.departures.evicted.insert(pod.uid)
         guard world.now > self.forgiveUntilMillis else { return }
         switch reason {
         case .interrupted(let node), .gangMoves(_, let node):
-            guard !world.mustEmpty(node) else { return }
+            guard !world.isReclaimed(node) else { return }
+            guard !world.mayRepair(node) else { return self.healthCounts.evictionsForRepairs += 1 }
             self.checkMark(of: pod, reason, world)
             self.checkWork(of: pod, reason, world)
-            if case .gangMoves = reason { self.checkGang(of: pod, world) }
-        case .consolidated, .replaced, .moved, .overran, .leavesSpot:
+        case .consolidated, .replaced:
+            if pod.state.stopCost.kind == .repeats {
+                self.report("\(pod.state.key) repeats its work to save money at \(world.now)")
+            }
+            fallthrough
+        case .moved, .overran, .leavesSpot:
             self.checkService(of: pod, reason, world)
             self.checkMark(of: pod, reason, world)
             self.checkWork(of: pod, reason, world)
-            self.checkGang(of: pod, world)
-        case .gangIncomplete, .notStarted:
-            self.checkWork(of: pod, reason, world)
-            self.checkGang(of: pod, world)
+        case .gangIncomplete, .notStarted, .pinnedWithoutRoom: self.checkWork(of: pod, reason, world)
         case .aboveGuarantee(let key):
-            self.checkGang(of: pod, world)
             guard !pod.state.stopCost.hasConsent else { return }
             // Without any guarantee, this pod would preempt the replica at once.
             let couldPreempt: Bool =
                 world.store.pods[key].map { $0.state.mayPreempt && $0.state.priority > pod.state.priority } ?? false
-            if !couldPreempt, !self.reclaims.wasWarnedInTime(pod.uid, atMillis: world.now) {
+            if !couldPreempt, world.now - (self.warnedMillis[pod.uid] ?? world.now) < Self.warningMillis {
                 self.checkService(of: pod, reason, world)
             }
             self.checkMark(of: pod, reason, world)
             self.checkWork(of: pod, reason, world)
-        case .preempted, .gangBroken: self.checkGang(of: pod, world)
-        case .pinnedWithoutRoom: self.checkWork(of: pod, reason, world)
+        case .preempted, .gangBroken: break
         // Such a pod can never run, so an unknown owner gets the chance to replace it.
         case .pinnedToLostNode: if pod.state.jobRetries != nil { self.checkWork(of: pod, reason, world) }
         }
@@ -111,66 +131,12 @@ extension Auditor {
         self.report(
             "the work of \(workload.name) ends, because \(pod.state.key) is evicted as \(reason) at \(world.now)")
     }
-
-    /// If the gang is now below its minimum, its other members must follow.
-    private mutating func checkGang(of pod: ObservedPod, _ world: ChaosWorld) {
-        guard pod.state.node != nil, let gang = pod.state.group.flatMap({ world.store.groups[$0] }),
-            case let members = world.store.boundMembers(of: gang.key), members.count < gang.minMember
-        else { return }
-        let settled = world.now - Self.reactionMillis
-        // Berth may have counted on a member that has only just left.
-        let justLost = self.departures.keys.count { uid, key in
-            !self.departures.evicted.contains(uid) && self.departures.millis[uid] ?? 0 >= settled
-                && world.workloads.contains { $0.group == gang.key && $0.owns(key) }
-        }
-        guard members.count + justLost < gang.minMember else { return }
-        // A member on a reclaimed machine ends with it.
-        let survivors = members.filter { member in
-            member.state.runTime.startSeconds.map { $0 * 1000 < settled } ?? false
-                && member.state.node.map { world.cloud.reclaimed.contains(MachineID($0.rawValue)) } == false
-        }
-        if let guarded = survivors.first(where: { world.store.guards[$0.state.key] != nil }) {
-            self.report(
-                "gang \(gang.key) is torn at \(world.now): \(pod.state.key) is evicted, and \(guarded.state.key) cannot be"
-            )
-        }
-        self.tears[gang.key] = Tear(victim: pod.state.key, survivors: survivors, sinceMillis: world.now)
-    }
-
-    /// Reports members that go on running below their gang's minimum after an eviction. Evictions are not stored, so a new
-    /// leader is only held to the rule for the final state.
-    mutating func checkTornGangs(_ world: ChaosWorld) {
-        for (gang, tear) in self.tears.sorted(by: { $0.key < $1.key }) {
-            let members = world.store.boundMembers(of: gang)
-            guard let leader = world.leaseHolder, world.leaderSinceMillis < tear.sinceMillis,
-                members.count < world.store.groups[gang]?.minMember ?? 0, !world.store.isHeldByBudget(gang),
-                !self.endsJob(members.map(\.state)),
-                let left = tear.survivors.first(where: { members.map(\.uid).contains($0.uid) })
-            else {
-                self.tears[gang] = nil
-                continue
-            }
-            if world.replicas[leader].failingWatch != nil || world.now < world.turnedAwayUntilMillis {
-                self.tears[gang]?.sinceMillis = world.now
-            } else if world.now - tear.sinceMillis > Self.tearMillis {
-                self.report(
-                    "gang \(gang) is torn at \(world.now): \(tear.victim) is evicted, and \(left.state.key) still runs")
-            }
-        }
-    }
 }
 
 extension ChaosWorld {
-    /// Whether the node's pods must stop anyway: the cloud reclaims it, or it may be due for a repair.
-    fileprivate func mustEmpty(_ node: NodeName) -> Bool {
-        self.cloud.reclaimed.contains(MachineID(node.rawValue))
-            || self.health.repairs && self.health.reportedNodes.contains(node)
-    }
-}
+    func isReclaimed(_ node: NodeName) -> Bool { self.cloud.reclaimed.contains(MachineID(node.rawValue)) }
 
-extension SimulatedStore {
-    fileprivate func boundMembers(of gang: PodGroupKey) -> [ObservedPod] {
-        self.podsByKey.filter { $0.state.group == gang && $0.state.node != nil && !$0.state.isTerminating }.map(
-            \.observed)
+    fileprivate func mayRepair(_ node: NodeName) -> Bool {
+        self.health.repairs && self.health.reportedNodes.contains(node)
     }
 }

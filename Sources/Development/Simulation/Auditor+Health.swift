@@ -22,6 +22,10 @@ extension Auditor {
         for action in actions {
             switch action.kind {
             case .release(let target, let assignment), .bind(let target, let assignment):
+                self.healthCounts.placementsOnSpares +=
+                    replica.published?.plan.reservations.count {
+                        $0.cause == .spare && $0.nodes.contains(assignment.node)
+                    } ?? 0
                 guard replica.pod(target.key)?.state.usesDevices == true,
                     let signal = replica.view.nodes[assignment.node]?.healthFacts.reports.first?.signal
                 else { continue }
@@ -29,9 +33,7 @@ extension Auditor {
                 if count <= 3 {
                     self.report("\(target.key) goes to \(assignment.node), which reports \(signal), at \(now)")
                 }
-            case .evict(_, let reason):
-                if replica.loop.fault(behind: reason) != nil { self.healthCounts.evictionsForRepairs += 1 }
-            case .nominate, .read: break
+            case .evict, .nominate, .read: break
             }
         }
     }
@@ -48,9 +50,7 @@ extension Auditor {
             }
             self.healthCounts.repairs += 1
             // A device plugin that fails again and again is a fault, whatever the agent says.
-            if replica.loop.fault(behind: .interrupted(name))?.hasPrefix("refused pods") == true,
-                Self.showBrokenPlugin(refusals.filter { $0.node == name && $0.cause == .allocation }, to: replica)
-            {
+            if Self.showBrokenPlugin(refusals.filter { $0.node == name && $0.cause == .allocation }, to: replica) {
                 continue
             }
             guard let signal = replica.view.nodes[name]?.healthFacts.reports.first?.signal else {
@@ -78,8 +78,8 @@ extension Auditor {
     /// Reports a gang that a dead node keeps below its minimum, if the leader's plan does not name it for too long.
     mutating func checkStalledGangs(_ world: ChaosWorld) {
         let since = exchange(&self.unreportedSince, with: [:])
-        guard let replica = world.leaseHolder.map({ world.replicas[$0] }), replica.loop.isLeader else { return }
-        let reported = world.options.brokenRule == .hidesStalledGangs ? [] : replica.loop.published?.impairedGangs ?? []
+        guard let replica = world.leaseHolder.map({ world.replicas[$0] }) else { return }
+        let reported = world.options.brokenRule == .hidesStalledGangs ? [] : replica.published?.impairedGangs ?? []
         let dead = Set(replica.view.nodes.values.filter { $0.taints.contains(.notReady) }.map(\.name))
         guard !dead.isEmpty else { return }
         for group in replica.view.groups.values.sorted(by: { $0.key < $1.key }) {

@@ -58,7 +58,7 @@ extension Auditor {
                 let isWhole: Bool =
                     members.count { $0.state.node != nil && !$0.state.isTerminating } >= replica.view.groups[gang]?
                     .minMember ?? 0
-                if isWhole, !replica.hasEvicted(target.uid), !members.contains(where: { $0.state.stall != nil }) {
+                if isWhole, !replica.hasBegunToStop(target.uid), !members.contains(where: { $0.state.stall != nil }) {
                     self.report("\(target.key) is evicted with its gang, which has started, at \(world.now)")
                 }
             case .evict, .nominate, .read: break
@@ -69,11 +69,12 @@ extension Auditor {
     /// Reports a pod that has been unable to start for long, if the leader's plan does not name it.
     mutating func checkIdleHolders(_ world: ChaosWorld) {
         let since = exchange(&self.unnamedSince, with: [:])
-        guard let replica = world.leaseHolder.map({ world.replicas[$0] }), replica.loop.isLeader else { return }
-        let named = world.options.brokenRule == .ignoresKubelets ? [] : replica.loop.published?.idleHolders ?? []
+        guard let replica = world.leaseHolder.map({ world.replicas[$0] }) else { return }
+        let named = world.options.brokenRule == .ignoresKubelets ? [] : replica.published?.idleHolders ?? []
         self.healthCounts.idleHolders = max(self.healthCounts.idleHolders, named.count)
         for pod in replica.view.pods.values where pod.state.stall != nil && pod.state.usesDevices {
-            guard !replica.loop.countsAsLeaving(pod), !named.contains(where: { $0.pods.contains(pod.state.key) }),
+            guard !pod.state.isTerminating, !replica.hasBegunToStop(pod.uid),
+                !named.contains(where: { $0.pods.contains(pod.state.key) }),
                 pod.state.node.flatMap({ replica.view.nodes[$0] })?.isDown == false
             else { continue }
             self.unnamedSince[pod.uid] = since[pod.uid] ?? world.now

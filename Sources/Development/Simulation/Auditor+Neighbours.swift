@@ -4,29 +4,6 @@ import SchedulingModel
 
 /// Checks that Berth keeps the rules of the other autoscaler's pools, and leaves that autoscaler's work to it.
 extension Auditor {
-    /// - Parameter machines: The pool's machines after the launch.
-    mutating func checkLimits(
-        of pool: NodePool, with machines: [SimulatedCloud.Instance], _ token: String, atMillis now: Int64
-    ) {
-        let amounts = pool.capacity(of: machines)
-        for (name, limit) in pool.limits.sorted(by: { $0.key < $1.key }) where amounts[name] > limit {
-            self.report("\(token) raises \(name) of \(pool.name) to \(amounts[name]), above \(limit), at \(now)")
-        }
-    }
-
-    /// The other autoscaler buys for ordinary pods, so a purchase of Berth would be a second one.
-    mutating func checkOrdinaryPods(in purchases: [Purchase], of replica: SimulatedReplica, _ world: ChaosWorld) {
-        guard world.neighbour != nil else { return }
-        // Any member may get the machine that a gang needs for a successor.
-        let displaced: [PodGroupKey] = replica.view.pods.values
-            .filter { $0.state.node.map(self.noticedNodes.contains) ?? false }.compactMap(\.state.group)
-        for purchase in purchases where purchase.pods.count > displaced.count(where: { $0 == purchase.group }) {
-            if purchase.pods.allSatisfy({ replica.view.pods[$0]?.isOrdinaryAndPending == true }) {
-                self.report("\(purchase.offering) is bought for the ordinary pods \(purchase.pods) at \(world.now)")
-            }
-        }
-    }
-
     /// Once a group has no node, cluster-autoscaler keeps its template. A taint there stops the group for good.
     mutating func checkTemplate(of world: ChaosWorld) {
         guard let taint = world.neighbour?.templateTaints.first, world.cloud.living.isEmpty else { return }
@@ -66,13 +43,5 @@ extension Auditor {
             return "machine \(name) is kept for \(pod.key), which needs no accelerator"
         }
         return nil
-    }
-}
-
-extension NodePool {
-    func capacity(of machines: [SimulatedCloud.Instance]) -> ResourceAmounts {
-        machines.reduce(into: ResourceAmounts()) { sum, machine in
-            if let offering = self.offerings.first(where: { $0.key == machine.offering }) { sum.add(offering.capacity) }
-        }
     }
 }

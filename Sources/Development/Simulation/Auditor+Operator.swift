@@ -17,12 +17,10 @@ extension Auditor {
     /// - Parameter pod: The pod as it was before its eviction.
     mutating func checkPause(evicting pod: ObservedPod, _ reason: EvictionReason, _ world: ChaosWorld) {
         guard self.isPaused(world) else { return }
-        if case .interrupted(let node) = reason, world.cloud.reclaimed.contains(MachineID(node.rawValue)) { return }
-        if case .gangMoves(_, let node) = reason, world.cloud.reclaimed.contains(MachineID(node.rawValue)) { return }
+        if case .interrupted(let node) = reason, world.isReclaimed(node) { return }
+        if case .gangMoves(_, let node) = reason, world.isReclaimed(node) { return }
         if let gang = pod.state.group.flatMap({ world.store.groups[$0] }) {
-            let others: Int = world.store.podsByKey.count {
-                $0.state.group == gang.key && $0.state.node != nil && !$0.state.isTerminating
-            }
+            let others: Int = world.store.boundMembers(of: gang.key).count
             let hasLostOne: Bool = self.departures.keys.contains { uid, key in
                 uid != pod.uid && world.workloads.contains { $0.group == gang.key && $0.owns(key) }
             }

@@ -15,7 +15,6 @@ extension Auditor {
         guard world.leaseHolder != nil, now > self.forgiveUntilMillis else { return }
         for (name, claim) in world.karpenter.claims where claim.machine == nil {
             let waited = now - max(claim.bornMillis, since)
-            self.longestClaimMillis = max(self.longestClaimMillis, waited)
             if waited > Self.claimMillis {
                 self.report("NodeClaim \(name) has had no machine for \(waited) ms at \(now)")
             }

@@ -31,9 +31,9 @@ package struct Census: Hashable, Sendable {
     enum PurchasePurpose: CaseIterable {
         case singlePods, gang, poolMinimum, spares, replacement
 
-        /// - Parameter purchases: Those of the claim's offering in the plan that led to it.
+        /// - Parameter purchases: Those of the plan that led to the claim.
         init(_ claim: LaunchClaim, among purchases: [Purchase]) {
-            let own: [Purchase] = purchases.filter { $0.group == claim.group }
+            let own: [Purchase] = purchases.filter { $0.offering == claim.offering && $0.group == claim.group }
             if claim.replaces != nil {
                 self = .replacement
             } else if own.contains(where: \.isForSpares) {
@@ -50,20 +50,24 @@ package struct Census: Hashable, Sendable {
 
     package init() {}
 
-    /// The names of all kinds. Berth evicts nothing for advice.
+    /// The names of all kinds.
     package static let kinds: [String] = [
-        Reason.allCases.map(name), EvictionCause.allCases.filter { $0 != .advice }.map(name),
+        Reason.allCases.map(name),
         MovePurpose.allCases.map(name), PurchasePurpose.allCases.map(name), NodeSeller.allCases.map(name),
     ].flatMap(\.self)
 
     package var missingKinds: [String] { Self.kinds.filter { self.counts[$0] == nil } }
 
+    package var evictionCount: Int { self.sum(of: Reason.allCases.map(Self.name)) }
+    package var moveCount: Int { self.sum(of: MovePurpose.allCases.map(Self.name)) }
+    /// The evictions for a guarantee.
+    package var takeBackCount: Int { self.sum(of: [Self.name(Reason.aboveGuarantee)]) }
+
+    private func sum(of kinds: [String]) -> Int { kinds.reduce(0) { $0 + self.counts[$1, default: 0] } }
+
     package mutating func add(_ other: Census) { self.counts.merge(other.counts, uniquingKeysWith: +) }
 
-    mutating func countEviction(_ reason: EvictionReason, _ cause: EvictionCause) {
-        self.counts[Self.name(Reason(reason)), default: 0] += 1
-        self.counts[Self.name(cause), default: 0] += 1
-    }
+    mutating func countEviction(_ reason: EvictionReason) { self.counts[Self.name(Reason(reason)), default: 0] += 1 }
 
     mutating func countMove(_ purpose: MovePurpose) { self.counts[Self.name(purpose), default: 0] += 1 }
 
@@ -73,7 +77,6 @@ package struct Census: Hashable, Sendable {
     }
 
     private static func name(_ reason: Reason) -> String { "eviction with the reason \(reason)" }
-    private static func name(_ cause: EvictionCause) -> String { "eviction with the cause \(cause)" }
     private static func name(_ purpose: MovePurpose) -> String { "move for \(purpose)" }
     private static func name(_ purpose: PurchasePurpose) -> String { "purchase for \(purpose)" }
     private static func name(_ seller: NodeSeller) -> String { "purchase from \(seller)" }

@@ -48,8 +48,14 @@ public struct ChaosOptions: Hashable, Sendable {
     /// Whether Berth moves pods for gangs. Such a world also has streams, leaders that are created first,
     /// broken hardware, Kueue and a pool.
     package var hasEverything = false
-    /// Whether work arrives in bursts at a cloud without faults, so that no machine may stay unused.
+    /// Whether work arrives in bursts at a cloud without faults.
     package var isRush: Bool = false
+    /// Whether nothing at all fails in a rush, so that no machine may stay unused.
+    package var isFaultless: Bool = false
+    /// Whether the cluster is full, and drains, notices, preemptions and take-backs are aimed at its gangs.
+    package var isCrowded: Bool = false
+    /// Variants of a seed have the same work and disturbances, but other delays and other faults of calls.
+    package var variant: UInt64 = 0
     /// The CPU time of an analysis, from which the loop derives its pauses. Nil to let the seed decide.
     package var analysisMillis: Int?
     /// Nil to let the seed decide.
@@ -60,6 +66,17 @@ public struct ChaosOptions: Hashable, Sendable {
     public var brokenRule: BrokenRule?
 
     public init() {}
+
+    /// The options of a batch for one of its seeds. Unless they ask for a kind of world, every seventh is a rush and
+    /// every seventh has a scene. Every third rush is faultless.
+    package func inBatch(seed: UInt64) -> ChaosOptions {
+        var options: ChaosOptions = self
+        if !self.isRush, !self.isCrowded, !self.hasEverything, self.nodesFallShort == nil {
+            (options.isRush, options.scene) = (seed % 7 == 5, Scene(seed: seed))
+        }
+        options.isFaultless = options.isRush && seed.isMultiple(of: 3)
+        return options
+    }
 }
 
 /// The mechanism by which Berth gets the nodes of a world.
@@ -78,12 +95,8 @@ public struct ChaosOutcome: Hashable, Sendable {
     public var simulatedMillis: Int64
     /// How often each kind of fault happened.
     public var faults: [String: Int]
-    /// Pods that were evicted for pods of higher priority.
-    public var evictionCount: Int
     /// Launches that created machines.
     public var launchCount: Int
-    /// Nodes whose pods were moved away so that the nodes could be scaled down.
-    public var emptiedCount: Int
     /// Pods that kube-scheduler asked the extender about.
     public var questionCount: Int
     /// The first broken rule; nil if none was broken.
@@ -92,6 +105,7 @@ public struct ChaosOutcome: Hashable, Sendable {
     public var trace: [String]
     package var healthCounts = HealthCounts()
     package var census: Census = Census()
+    package var waste: Waste = Waste()
 }
 
 /// Runs the control loop in a small cluster with many faults, under a virtual clock.
@@ -99,14 +113,15 @@ public struct ChaosOutcome: Hashable, Sendable {
 /// The same seed and options give the same outcome on every machine.
 public enum ChaosRun {
     public static func run(seed: UInt64, options: ChaosOptions = ChaosOptions()) -> ChaosOutcome {
-        let options: ChaosOptions = options.isRush ? options.withoutFaultsOfNodes : options
+        let options: ChaosOptions =
+            options.isCrowded ? options.crowded(seed: seed) : options.isRush ? options.withoutFaultsOfNodes : options
         var world = ChaosWorld(seed: seed, options: options.scene?.applied(to: options, seed: seed) ?? options)
         let finding = world.run()
         if finding != nil { world.noteLastPlan() }
         return ChaosOutcome(
             seed: seed, simulatedMillis: world.now, faults: world.faults,
-            evictionCount: world.auditor.evictionCount, launchCount: world.auditor.launchCount,
-            emptiedCount: world.auditor.emptiedCount, questionCount: world.auditor.questionCount, finding: finding,
-            trace: world.trace, healthCounts: world.auditor.healthCounts, census: world.auditor.census)
+            launchCount: world.auditor.launched.count, questionCount: world.auditor.questionCount, finding: finding,
+            trace: world.trace, healthCounts: world.auditor.healthCounts, census: world.auditor.census,
+            waste: world.auditor.meter.waste)
     }
 }

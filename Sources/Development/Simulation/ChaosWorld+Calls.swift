@@ -69,13 +69,11 @@ extension ChaosWorld {
         case .unavailable: self.after(quick, .reply(index, generation: generation, action.id, .unavailable))
         case .conflict: self.after(quick, .reply(index, generation: generation, action.id, .conflict))
         case .rejected:
-            self.auditor.machineUse.noteDeniedCall(for: action.target.key, in: self.store, atMillis: self.now)
             self.after(quick, .reply(index, generation: generation, action.id, .rejected("denied by a policy")))
         case .crash:
             if self.generator.once(in: 2) { self.after(quick, .land(call)) }
             self.crash(index)
         }
-        if fate.isLost { self.replicas[index].noteFailed(action) }
         self.count("call \(fate)")
         self.note("\(action.id) of replica \(index) is \(fate)")
     }
@@ -83,12 +81,6 @@ extension ChaosWorld {
     mutating func land(_ call: Call) {
         let result = self.performed(call.action, by: call.replica)
         self.note("\(call.action.id) of replica \(call.replica) lands: \(result.brief)")
-        if case .evict = call.action.kind, result == .unknown {
-            self.auditor.machineUse.evictionErrorMillis.append(self.now)
-        }
-        if result != .succeeded, self.replicas[call.replica].generation == call.generation {
-            self.replicas[call.replica].noteFailed(call.action)
-        }
         guard let wait = call.replyAfterMillis else { return }
         self.queue.schedule(
             .reply(call.replica, generation: call.generation, call.action.id, result), atMillis: self.now + wait)
@@ -125,9 +117,6 @@ extension ChaosWorld {
             let pod = self.store.pod(target.key, uid: target.uid)
             let result = self.store.evict(target.key, uid: target.uid)
             if result == .succeeded, let pod, !pod.state.isTerminating {
-                self.auditor.census.countEviction(reason, self.replicas[index].loop.cause(of: reason))
-                self.auditor.checkPause(evicting: pod.observed, reason, self)
-                self.auditor.checkDrain(evicting: pod.observed, reason, self)
                 self.auditor.checkEviction(of: pod.observed, reason, self)
             }
             return result

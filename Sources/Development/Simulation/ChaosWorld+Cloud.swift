@@ -59,8 +59,6 @@ extension ChaosWorld {
         case .rejected:
             if case .launch(let claim) = action.kind {
                 self.noteRefusal(of: claim)
-                self.auditor.forgottenMachines.formUnion(
-                    self.cloud.instances.values.filter { $0.token == claim.token }.map(\.id))
                 let refusals: [LaunchRefusal] = self.cloud.seller == .cloud ? [.quota, .denied, .invalid] : [.denied]
                 self.after(quick, reply(.refused(self.generator.pick(refusals))))
             } else {
@@ -77,6 +75,7 @@ extension ChaosWorld {
     private mutating func noteRefusal(of claim: LaunchClaim) {
         guard self.cloud.instances.values.contains(where: { $0.token == claim.token }) else { return }
         self.count("launch refused although it has machines")
+        self.auditor.hasUnrecordedMachine = true
     }
 
     mutating func land(_ call: PoolCall) {
@@ -84,25 +83,24 @@ extension ChaosWorld {
         let result = self.performed(call)
         self.note("\(call.action.id) of replica \(call.replica) lands: \(result)")
         guard let wait = call.replyAfterMillis else { return }
+        if case .launch(let claim) = call.action.kind, case .refused = result {
+            self.auditor.checkRate(
+                of: "the refused offering \(claim.offering)", from: "\(call.replica).\(call.generation)",
+                atMillis: self.now + self.replicas[call.replica].clockOffset, seconds: 60)
+        }
         self.queue.schedule(
             .replyPool(call.replica, generation: call.generation, call.action.id, result), atMillis: self.now + wait)
     }
 
     mutating func replyPool(_ index: Int, _ generation: Int, _ id: ActionID, _ result: PoolResult) {
         guard self.replicas[index].isAlive, self.replicas[index].generation == generation else { return }
-        self.auditor.refusals.noteAnswer(
-            id, result, by: "\(index).\(generation)", atMillis: self.now + self.replicas[index].clockOffset,
-            worldMillis: self.now)
         self.note("replica \(index) hears \(id) \(result)")
         self.apply(.poolFinished(id, result), to: index)
     }
 
     private mutating func performed(_ call: PoolCall) -> PoolResult {
         switch call.action.kind {
-        case .record(let claim):
-            let result = self.store.record(claim)
-            if case .recorded = result { self.auditor.noteRecord(of: claim, in: self.cloud) }
-            return result
+        case .record(let claim): return self.store.record(claim)
         case .forget(let claim): return self.store.forget(claim)
         case .launch(let claim) where self.cloud.pools.contains(where: \.replacesLostMachines):
             return self.growGroup(claim)
@@ -140,8 +138,7 @@ extension ChaosWorld {
             if node != self.store.nodes[name] { self.store.put(node) }
             return .succeeded
         case .mark(let target, let mark):
-            if let pod = self.store.pods[target.key]?.state { self.auditor.notices[target.uid] = (pod, self.now) }
-            if mark.stopsServiceFor != nil { self.auditor.reclaims.warnedMillis[target.uid] = self.now }
+            if mark.stopsServiceFor != nil { self.auditor.warnedMillis[target.uid] = self.now }
             return self.store.pods[target.key]?.observed.uid == target.uid ? .succeeded : .notFound
         }
     }
@@ -184,8 +181,7 @@ extension ChaosWorld {
         self.count("claim removed by somebody else")
         self.note("claim \(token) is removed")
         self.auditor.removedClaims.insert(token)
-        let machines = self.cloud.instances.values.filter { $0.token == token }
-        self.auditor.forgottenMachines.formUnion(machines.map(\.id))
+        self.auditor.hasUnrecordedMachine = true
         self.store.removeClaim(token)
     }
 }

@@ -50,7 +50,8 @@ extension ChaosWorld {
             self.count("terminating pod that does not end")
             self.stuckPods.insert(pod.key)
         } else {
-            self.after(500...20_000, .end(pod.key, uid: pod.observed.uid))
+            let left: Int64? = pod.observed.terminatesBySeconds.map { 1000 * $0 - self.now }
+            self.after(500...max(500, Int(left ?? 20_000)), .end(pod.key, uid: pod.observed.uid))
         }
     }
 
@@ -93,7 +94,9 @@ extension ChaosWorld {
                     service: ServiceKey(namespace: pod.key.namespace, name: workload.name), isReady: false)
             }
             if self.store.guards[pod.key] == .twoBudgets { pod.labels[SimulatedStore.guardLabel] = "yes" }
-            self.store.create(pod, mechanism: workload.mechanism, asksExtender: workload.asksExtender)
+            self.store.create(
+                pod, mechanism: workload.mechanism, asksExtender: workload.asksExtender,
+                graceSeconds: workload.graceSeconds)
             self.kueue?.annotate(self.store.pods[pod.key]?.observed, of: index)
         }
     }

@@ -7,7 +7,7 @@ extension ChaosWorld {
     /// The first and the longest backoff before a refused offering is tried again.
     static let backoffSeconds: (first: Int64, longest: Int64) = (5, 120)
 
-    var reserveAfterSeconds: Int64 { self.hasStreams ? 15 : 120 }
+    var reserveAfterSeconds: Int64 { self.hasStreams || self.options.isCrowded ? 15 : 120 }
 
     func configuration(of index: Int) -> ControlLoopConfiguration {
         var configuration = ControlLoopConfiguration.controllerDefaults
@@ -22,7 +22,7 @@ extension ChaosWorld {
             let areKnown: Bool = self.hasBooted || self.options.brokenRule != .buysWithoutGuarantees
             if areKnown { self.addGuarantees(to: &configuration.planner.queue) }
         }
-        if self.options.hasEverything { configuration.planner.queue.moves = .enabled }
+        if self.options.hasEverything || self.options.isCrowded { configuration.planner.queue.moves = .enabled }
         configuration.health.repairs = self.health.repairs
         configuration.health.startTimeoutSeconds = self.kubelets.startTimeoutSeconds
         configuration.nominatesReleases = self.nominatesReleases

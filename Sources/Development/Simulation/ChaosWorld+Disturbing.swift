@@ -4,7 +4,6 @@ import SchedulingModel
 /// Faults and changes in the cluster around Berth.
 extension ChaosWorld {
     mutating func disturb() {
-        guard !self.isHealing else { return }
         var disturbances: [(inout ChaosWorld) -> Void] = [
             { $0.addWorkload() }, { $0.addWorkload() }, { $0.deleteWorkload() }, { $0.deletePod() }, { $0.deletePod() },
             { $0.failNode() }, { $0.removeNode() }, { $0.replaceNode() }, { $0.shrinkNode() }, { $0.moveNode() },
@@ -25,7 +24,6 @@ extension ChaosWorld {
         if self.options.hasSpotShortages { self.swingMarket() }
         let disturb = self.generator.pick(disturbances)
         disturb(&self)
-        self.after(200...self.options.longestPauseMillis, .disturb)
     }
 
     mutating func addWorkload() {

@@ -36,13 +36,6 @@ extension ChaosWorld {
         self.after(2000...20_000, .boot(machine))
     }
 
-    /// Whether Berth can notice the loss of the machine. If the machine's launch claim was removed, only a running
-    /// replica that already knows the machine can notice.
-    func leavesTrace(_ machine: MachineID) -> Bool {
-        guard let token = self.cloud.instances[machine]?.token, !token.isEmpty else { return true }
-        return self.store.claims[token] != nil || self.replicas.contains { $0.isAlive && $0.loop.knows(machine) }
-    }
-
     /// Launch claims that can be removed without Berth losing track of a machine. Excludes claims with a lost machine,
     /// which the cloud no longer lists, or with a replacement machine, which has no token.
     var removableClaims: [String] {

@@ -86,7 +86,7 @@ extension ChaosWorld {
     }
 
     private mutating func deleteRequest(of job: Int) {
-        guard let key = self.kueue?.deleteRequest(of: job, atMillis: self.now) else { return }
+        guard let key = self.kueue?.deleteRequest(of: job) else { return }
         self.note("\(key) is deleted")
         self.spread(key)
     }

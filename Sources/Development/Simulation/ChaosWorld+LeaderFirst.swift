@@ -32,7 +32,8 @@ extension ChaosWorld {
         let missing = known.flatMap { (1..<$0.podCount).map($0.pod) }.filter { view.pods[$0.key] == nil }
             .map(ObservedPod.init(lateMember:))
         let keys = Set(missing.map(\.state.key))
-        let shown = exchange(&self.replicas[index].lateMembers, with: keys)
+        let shown = Set(self.replicas[index].lateMembers.keys)
+        self.replicas[index].lateMembers = Dictionary(missing.map { ($0.state.key, $0.state) }) { $1 }
         let listed = events.map { event -> Event in
             guard case .observed(var cluster) = event else { return event }
             cluster.pods += missing

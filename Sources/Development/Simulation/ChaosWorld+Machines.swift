@@ -23,7 +23,6 @@ extension ChaosWorld {
             return result
         }
         guard self.cloud.livingCount(of: claim.pool) > before else { return result }
-        if machines.count < claim.minCount { self.auditor.machineUse.shortTokens.insert(claim.token) }
         self.auditor.checkLaunch(claim.token, of: claim.pool, self, atMillis: self.now)
         for machine in machines { _ = self.start(machine) }
         return result
@@ -129,9 +128,7 @@ extension ChaosWorld {
     /// Ends the machine; its node disappears a little later.
     mutating func endMachine(_ machine: MachineID) {
         self.note("\(machine) is gone")
-        if let finding = self.cloud.instances[machine].flatMap({ self.auditor.machineUse.finding(about: $0, self) }) {
-            self.auditor.report(finding)
-        }
+        self.auditor.checkUse(ofEnding: machine, self)
         self.cloud.end(machine)
         self.forgetClaim(of: machine)
         self.after(300...3000, .nodeGone(NodeName(machine.rawValue)))
@@ -140,6 +137,6 @@ extension ChaosWorld {
     mutating func take(_ machine: MachineID) {
         guard self.cloud.instances[machine]?.isGone == false else { return }
         self.endMachine(machine)
-        if self.leavesTrace(machine) { self.after(1000...30_000, .replace(machine)) }
+        self.after(1000...30_000, .replace(machine))
     }
 }

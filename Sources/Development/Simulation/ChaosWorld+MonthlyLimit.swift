@@ -32,7 +32,7 @@ extension ChaosWorld {
 
     mutating func countSpending() {
         guard let left = self.month?.leftMicroUSD.last else { return }
-        let price: Int64 = Auditor.price(of: self.boughtMachines(of: self.cloud.pools[0].name), in: self.cloud.pools[0])
+        let price: Int64 = self.cloud.pools[0].price(of: self.boughtMachines(of: self.cloud.pools[0].name))
         self.month?.leftMicroUSD.append(left - price * SimulatedMonth.intervalMillis / 3_600_000)
         self.queue.schedule(.part(.monthlyLimit), atMillis: self.now + SimulatedMonth.intervalMillis)
     }

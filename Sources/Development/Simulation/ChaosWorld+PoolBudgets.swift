@@ -18,7 +18,13 @@ extension ChaosWorld {
 /// Checks the pool's disruption budgets, as the replica has seen them.
 extension Auditor {
     mutating func checkPoolBudgets(_ output: Output, of view: SimulatedReplica.View, atMillis now: Int64) {
-        guard let pool = view.pools.first, !pool.disruptionBudgets.isEmpty else { return }
+        guard let pool = view.pools.first else { return }
+        // Without a budget, Berth empties a tenth of the pool at once.
+        let limit: Int = pool.mostDisruptions(for: .underutilized) ?? (pool.maxNodes + 9) / 10
+        for move in output.begunMoves where move.purpose == .emptying && move.nodes.count > max(1, limit) {
+            self.report("\(move.nodes) are emptied at once at \(now)")
+        }
+        guard !pool.disruptionBudgets.isEmpty else { return }
         let joined: Set<NodeName> = Set(
             view.claims.values.filter { $0.phase == .launched }.flatMap(\.machines).filter { $0.phase == .joined }.map {
                 NodeName($0.id.rawValue)

@@ -47,14 +47,17 @@ extension ChaosWorld {
 }
 
 extension Auditor {
-    /// Reports the move of a single job whose successor has no room in the quota. Another pod could take what it frees.
-    mutating func checkQuota(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
-        guard let room = replica.quotaRoom else { return }
-        for case .evict(let target, let reason) in actions.map(\.kind) where !replica.hasEvicted(target.uid) {
-            guard replica.loop.cause(of: reason) == .move, let pod = replica.pod(target.key)?.state,
-                pod.replica == nil, pod.group == nil, pod.requests[.nvidiaGPU] > room
-            else { continue }
-            self.report("\(target.key) is evicted as \(reason), although its quota has \(room) GPUs left, at \(now)")
+    /// Finds the move of a single job whose successor has no room in the quota. Another pod could take what it frees.
+    static func quotaFault(ofEvicting pod: PodState, _ reason: EvictionReason, by replica: SimulatedReplica) -> String?
+    {
+        guard let room = replica.quotaRoom, pod.replica == nil, pod.group == nil, pod.requests[.nvidiaGPU] > room
+        else { return nil }
+        switch reason {
+        case .consolidated, .replaced, .moved:
+            return "\(pod.key) is evicted as \(reason), although its quota has \(room) GPUs left"
+        case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .preempted, .interrupted, .gangMoves,
+            .notStarted, .overran, .leavesSpot, .aboveGuarantee:
+            return nil
         }
     }
 }

@@ -13,7 +13,6 @@ extension ChaosWorld {
         self.store.updateBudgets()
         self.spreadQuota()
         for change in self.store.takeChanges() {
-            if case .node(let node) = change { self.auditor.noteNode(node, atMillis: self.now) }
             for replica in self.replicas.indices where self.replicas[replica].isAlive {
                 let lag =
                     self.generator.once(in: 20) ? self.generator.int(in: 100...900) : self.generator.int(in: 1...60)
@@ -23,8 +22,7 @@ extension ChaosWorld {
                 let epoch = self.replicas[replica].epoch
                 self.queue.schedule(.deliver(replica, epoch: epoch, change), atMillis: time)
             }
-            self.auditor.departures.note(change, atMillis: self.now)
-            self.auditor.machineUse.note(change, atMillis: self.now)
+            self.auditor.note(change, atMillis: self.now)
             self.watchForScheduler(change)
             self.showNeighbour(change)
             self.react(to: change)
@@ -83,16 +81,12 @@ extension ChaosWorld {
 
     mutating func apply(_ events: [Event], to index: Int) {
         let time = self.now + self.replicas[index].clockOffset
-        let placed = self.replicas[index].loop.placementCycle
         let events = self.options.brokenRule.map { events.map($0.distorted) } ?? events
         self.showConsumers(among: events, to: index)
         self.showLosses(among: events, to: index, atMillis: time)
         let all = self.addingLateMembers(to: events, for: index)
         let output = self.replicas[index].loop.step(all, atMillis: time)
         let (actions, poolActions) = (output.actions, output.poolActions)
-        if self.replicas[index].loop.placementCycle != placed {
-            self.auditor.checkFacts(self.replicas[index], self.store, atMillis: self.now)
-        }
         for cleanup in output.cleanups {
             self.after(1...100, .cleanUp(index, generation: self.replicas[index].generation, cleanup))
         }
@@ -111,10 +105,9 @@ extension ChaosWorld {
         if self.replicas[index].loop.isLeader { self.answerPolls(of: index, after: 1...100) }
         self.sendMemoryCalls(of: output, from: index)
         self.auditor.checkSight(output, of: self.replicas[index], atMillis: self.now)
-        self.checkCrashedGangs(actions, of: index, atMillis: time)
         self.publishToExtender(of: index)
         if !actions.isEmpty {
-            self.auditor.check(actions, of: self.replicas[index], atMillis: self.now)
+            self.auditor.check(actions, of: self.replicas[index], self.teamPolicy, atMillis: self.now)
             if self.kubelets.occur { self.auditor.checkKubelets(actions, of: index, self) }
             for action in actions {
                 self.note("replica \(index) asks \(action.id) \(action.kind.brief)")
@@ -125,18 +118,17 @@ extension ChaosWorld {
         for trial in output.evictionTrials { self.note("replica \(index) tries \(trial.id) \(trial.kind.brief)") }
         self.send(output.evictionTrials, from: index)
         if !poolActions.isEmpty {
-            self.auditor.machineUse.noteOrders(
-                poolActions, of: self.replicas[index], noticedNodes: self.auditor.noticedNodes, atMillis: self.now)
-            if self.month != nil { self.noteMonthlyAllowance(for: self.replicas[index].newClaims(in: poolActions)) }
-            self.auditor.checkPurchases(poolActions, of: self.replicas[index], self)
-            self.auditor.checkRequestPurchases(poolActions, of: self.replicas[index], self)
+            let claims: [LaunchClaim] = self.replicas[index].newClaims(in: poolActions)
+            for claim in claims {
+                self.auditor.purposes[claim.token] = Census.PurchasePurpose(
+                    claim, among: self.replicas[index].published?.purchases?.purchases ?? [])
+            }
+            self.noteMonthlyAllowance(for: claims)
             for case .record(let claim) in poolActions.map(\.kind) where claim.version == 0 {
                 self.auditor.checkSaving(of: claim, self)
             }
             self.auditor.checkRepairs(
                 poolActions, of: self.replicas[index], after: self.kubelets.refusals, atMillis: self.now)
-            self.auditor.checkRefusals(
-                poolActions, from: "\(index).\(self.replicas[index].generation)", atMillis: time, self)
             for case .record(let claim) in poolActions.map(\.kind) {
                 self.replicas[index].recordedTokens.insert(claim.token)
             }
@@ -183,7 +175,7 @@ extension ChaosWorld {
     mutating func reply(_ index: Int, _ generation: Int, _ id: ActionID, _ result: ActionResult) {
         guard self.replicas[index].isAlive, self.replicas[index].generation == generation else { return }
         self.note("replica \(index) hears \(id) \(result.brief)")
-        self.replicas[index].noteAnswer(id, result)
+        self.replicas[index].noteAnswer(result)
         self.apply(.finished(id, result), to: index)
     }
 
@@ -262,7 +254,6 @@ extension ChaosWorld {
             return
         }
         self.note("replica \(index) stops leading")
-        self.auditor.refusals.forget("\(index).\(generation)")
         self.apply(.leadershipLost, to: index)
     }
 }

@@ -3,7 +3,7 @@ import SchedulingModel
 
 /// A world in which work arrives together, launches overlap, and their nodes join one by one.
 ///
-/// Only Berth and its calls fail. In the other worlds, some fault excuses almost every unused machine.
+/// Only Berth and its calls fail. In a faultless one nothing does, and all work is there from the start.
 extension ChaosWorld {
     var isRush: Bool { self.options.isRush }
 
@@ -20,17 +20,17 @@ extension ChaosWorld {
     }
 
     mutating func continueRush() {
-        guard self.now < self.options.chaosMillis / 2 else { return }
         switch self.generator.int(in: 0...11) {
         case 0: self.addRushingWorkload()
         case 1: self.crash(self.generator.int(in: 0...self.replicas.count - 1))
         default: break
         }
-        self.after(200...self.options.longestPauseMillis, .disturb)
     }
 
     mutating func fateInRush() -> Fate {
-        guard self.now < self.options.chaosMillis, self.generator.once(in: self.options.callFaultOdds) else {
+        guard !self.options.isFaultless, self.now < self.options.chaosMillis,
+            self.generator.once(in: self.options.callFaultOdds)
+        else {
             return .done
         }
         return self.generator.pick(Fate.allCases.filter { $0 != .rejected })
@@ -62,6 +62,7 @@ extension ChaosOptions {
         (options.hasFailingKubelets, options.hasStreams, options.hasKueue) = (false, false, false)
         (options.hasNeighbour, options.deviceClaims, options.hasEverything) = (false, false, false)
         options.parts = [.followers]
+        if self.isFaultless { options.hasDisturbances = false }
         return options
     }
 }

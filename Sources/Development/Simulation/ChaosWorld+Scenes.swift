@@ -135,7 +135,7 @@ extension ChaosWorld {
         }
     }
 
-    private mutating func addPool(maxNodes: Int, hasSpot: Bool = true, from seller: NodeSeller? = nil) {
+    mutating func addPool(maxNodes: Int, hasSpot: Bool = true, from seller: NodeSeller? = nil) {
         let seller: NodeSeller = seller ?? self.generator.pick([.cloud, .karpenter])
         var pool: NodePool = SimulatedCloud.any(&self.generator, of: seller, isClaimed: false).pools[0]
         (pool.maxNodes, pool.minNodes, pool.warmNodes, pool.spendLimits) = (maxNodes, 0, 0, [])
@@ -150,7 +150,7 @@ extension ChaosWorld {
         }
     }
 
-    private mutating func addWork(
+    mutating func addWork(
         count: Int = 1, gpus: Int = 8, isGang: Bool = false, _ change: (inout SimulatedWorkload) -> Void = { _ in }
     ) {
         var workload: SimulatedWorkload = SimulatedWorkload(

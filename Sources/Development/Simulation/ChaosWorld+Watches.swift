@@ -24,7 +24,7 @@ extension ChaosWorld {
         guard self.replicas[index].isAlive, self.replicas[index].epoch == epoch else { return }
         switch step {
         case .noticeFailure:
-            self.replicas[index].loop.noteWatches(areFailing: self.options.brokenRule != .trustsFailingWatch)
+            self.replicas[index].noteWatches(areFailing: self.options.brokenRule != .trustsFailingWatch)
             self.apply(.tick, to: index)
         case .recover: self.relist(index)
         }
@@ -34,7 +34,7 @@ extension ChaosWorld {
     mutating func regainSight(_ index: Int) {
         guard self.replicas[index].failingWatch.take() != nil, self.replicas[index].isAlive else { return }
         self.note("the watch of replica \(index) works again")
-        self.replicas[index].loop.noteWatches(areFailing: false)
+        self.replicas[index].noteWatches(areFailing: false)
         self.apply(.tick, to: index)
     }
 }
@@ -42,7 +42,7 @@ extension ChaosWorld {
 extension Auditor {
     /// Reports an eviction or a deletion by a replica that knows that its watch fails.
     mutating func checkSight(_ output: Output, of replica: SimulatedReplica, atMillis now: Int64) {
-        guard replica.loop.isBlind else { return }
+        guard replica.knowsThatWatchFails else { return }
         for case .evict(let target, _) in output.actions.map(\.kind) {
             self.report("\(target.key) is evicted while a watch fails, at \(now)")
         }

@@ -75,6 +75,7 @@ struct ChaosWorld {
         case act(Int)
         case onCall(SimulatedOperator.Step)
         case disturb
+        case crowd(CrowdStep)
         case elect
         case restart(Int)
         case learnLeadershipLost(Int, generation: Int)
@@ -111,6 +112,8 @@ struct ChaosWorld {
     /// The launch that the node group of each offering records as open.
     var openLaunches: [OfferingKey: OpenLaunch] = [:]
     var generator: SeededGenerator
+    /// Decides the disturbances and their times. These then stay the same when Berth changes, and so sums can be compared.
+    var script: SeededGenerator
     var now: Int64 = 0
     var queue = EventQueue<Step>()
     var store = SimulatedStore(topology: Topology(levels: [TopologyLevel(name: "rack", labelKey: "rack")]))
@@ -176,10 +179,11 @@ struct ChaosWorld {
         self.hasTeams = options.hasTeams ?? (seed % 5 < 3)
         self.hasModels = options.hasModels ?? (options.hasTeams == nil && seed % 5 == 0)
         self.hasLateMembers = hasEverything || seed % 8 == 5
-        self.nodesStartInParts = seed % 4 == 3
+        self.nodesStartInParts = seed % 4 == 3 && !options.isFaultless
         self.searchesFixes = seed % 10 == 9
         self.analysisMillis = options.analysisMillis ?? [0, 40, 40, 300, 300, 300, 300, 300][Int(seed % 23 % 8)]
         self.generator = SeededGenerator(seed: seed)
+        self.script = SeededGenerator(seed: seed ^ 0x7363_7269_7074)
         self.kueue = options.hasKueue ?? (hasEverything || seed % 17 == 16) ? SimulatedKueue() : nil
         let hasNeighbour = options.hasNeighbour ?? (options.seller == nil && self.kueue == nil && seed % 13 == 12)
         self.neighbour = hasNeighbour ? SimulatedNeighbour() : nil
@@ -195,7 +199,9 @@ struct ChaosWorld {
     /// - Returns: The first problem that was found, or nil.
     mutating func run() -> String? {
         self.build()
-        return self.run(untilMillis: .max) ?? self.auditor.finalFinding(of: self)
+        let finding: String? = self.run(untilMillis: .max) ?? self.auditor.finalFinding(of: self)
+        self.measureWaste(untilMillis: .max)
+        return finding
     }
 
     /// Performs the steps that are due by this time, and stops at the first problem.
@@ -212,7 +218,8 @@ struct ChaosWorld {
                 self.replicas[replica].wakeAtMillis = nil
                 continue
             }
-            self.now = next.atMillis
+            self.measureWaste(untilMillis: next.atMillis)
+            (self.now, self.store.nowSeconds) = (next.atMillis, next.atMillis / 1000)
             stepCount += 1
             if stepCount > self.options.stepLimit { return "no end: \(stepCount) steps, now \(next.step)" }
             // Berth looks for a day for the successor of a lost machine, also if it has deleted that before it knew of the loss.
@@ -222,11 +229,11 @@ struct ChaosWorld {
                 extraMillis = max(extraMillis, 86_400_000)
             }
             // A take-back evicts a service's last replica an hour after Berth has warned the service.
-            if !self.auditor.reclaims.warnedMillis.isEmpty { extraMillis = max(extraMillis, 3_600_000) }
+            if !self.auditor.warnedMillis.isEmpty { extraMillis = max(extraMillis, 3_600_000) }
             // A replica stays off spot for a day after a reclaim, and Berth looks at its node once an hour. After a
             // restart it stays until the stored count of reclaims has faded, which halves in a day.
             if self.now > self.options.chaosMillis + self.options.quietMillis,
-                self.replicas.contains(where: { $0.loop.published?.anchors.isEmpty == false })
+                self.replicas.contains(where: { $0.published?.anchors.isEmpty == false })
             {
                 extraMillis = max(extraMillis, (self.leaderSinceMillis > 1000 ? 96 : 25) * 3_600_000)
             }
@@ -248,13 +255,13 @@ struct ChaosWorld {
         return nil
     }
 
+    mutating func measureWaste(untilMillis end: Int64) {
+        if self.auditor.meter.needsSample(untilMillis: end) { self.auditor.meter.sample(self, untilMillis: end) }
+    }
+
     private mutating func checkLastingStates() {
         self.auditor.checkWaitingClaims(self)
-        self.auditor.checkStandIns(self)
-        self.auditor.checkDoublePayment(self)
         if self.hasBrokenHardware { self.auditor.checkStalledGangs(self) }
-        self.auditor.checkQueue(self)
-        self.auditor.checkTornGangs(self)
         if self.kubelets.occur { self.auditor.checkIdleHolders(self) }
     }
 
@@ -309,7 +316,8 @@ struct ChaosWorld {
             self.apply(.tick, to: replica)
         case .act(let number): self.play(act: number)
         case .onCall(let step): self.perform(step)
-        case .disturb: if self.isRush { self.continueRush() } else { self.disturb() }
+        case .disturb: self.followScript()
+        case .crowd(let step): self.perform(step)
         case .elect: self.elect()
         case .restart(let replica): self.restart(replica)
         case .learnLeadershipLost(let replica, let generation): self.tellLeadershipLost(replica, generation)
@@ -317,6 +325,24 @@ struct ChaosWorld {
         case .heal: self.heal()
         }
     }
+
+    private mutating func followScript() {
+        guard self.isRush ? self.now < self.options.chaosMillis / 2 : !self.isHealing else { return }
+        let pause: Int = self.script.int(in: 200...self.options.longestPauseMillis)
+        self.queue.schedule(.disturb, atMillis: self.now + Int64(pause))
+        self.generator = SeededGenerator(seed: self.script.next())
+        if self.isRush {
+            self.continueRush()
+        } else if self.options.isCrowded, !self.generator.once(in: 5) {
+            self.aimAtGang()
+        } else {
+            self.disturb()
+        }
+        self.vary()
+    }
+
+    /// Gives a variant of the world other delays and other faults of calls.
+    mutating func vary() { self.generator = SeededGenerator(seed: self.generator.next() &+ self.options.variant) }
 
     // MARK: Helpers
 
@@ -326,7 +352,6 @@ struct ChaosWorld {
 
     mutating func count(_ fault: String) {
         self.faults[fault, default: 0] += 1
-        self.auditor.machineUse.note(fault: fault, atMillis: self.now)
         self.note("fault: \(fault)")
     }
 
@@ -337,7 +362,7 @@ struct ChaosWorld {
 
     /// Ends the trace of a failed run with the cluster as the leader has last analysed it.
     mutating func noteLastPlan() {
-        guard let published = self.leaseHolder.flatMap({ self.replicas[$0].loop.published }) else { return }
+        guard let published = self.shownPlan else { return }
         func text(_ amounts: ResourceAmounts) -> String {
             amounts.entries.map { "\($0.name)=\($0.amount)" }.joined(separator: ",")
         }
@@ -360,6 +385,8 @@ struct ChaosWorld {
         if let scene = self.options.scene {
             self.hasExtender = self.generator.once(in: 3)
             self.begin(scene)
+        } else if self.options.isCrowded {
+            self.buildCrowd()
         } else {
             self.buildCluster()
         }
@@ -377,6 +404,7 @@ struct ChaosWorld {
         if self.onCall.isPresent { self.scheduleOperator(.act, after: 1000...40_000) }
         self.queue.schedule(.heal, atMillis: self.options.chaosMillis)
         self.beginParts()
+        self.vary()
         self.spreadChanges()
     }
 

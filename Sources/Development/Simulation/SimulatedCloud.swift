@@ -213,3 +213,16 @@ struct SimulatedCloud {
         return SimulatedCloud(pools: [pool], seller: seller)
     }
 }
+
+extension NodePool {
+    /// The pool as described in a configuration that does not match the nodes: with more CPU than system pods leave,
+    /// and with a label that the nodes do not have.
+    var promisingMore: NodePool {
+        var pool = self
+        for index in pool.offerings.indices {
+            pool.offerings[index].template.allocatable[.cpu] += 8000
+            pool.offerings[index].template.labels[SimulatedWorkload.promisedLabel] = "yes"
+        }
+        return pool
+    }
+}

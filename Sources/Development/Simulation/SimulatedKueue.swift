@@ -30,14 +30,13 @@ struct SimulatedKueue {
     private(set) var requests: [CapacityRequest.Key: Request] = [:]
     /// The request that each pod names, by the pod's UID.
     private(set) var uses: [String: (key: CapacityRequest.Key, uid: String)] = [:]
-    /// When each request was deleted, by its UID.
-    private(set) var deletedMillis: [String: Int64] = [:]
+    private var deletedCount: Int = 0
 
     func request(of job: Int) -> CapacityRequest? { self.jobs[job]?.request.flatMap { self.requests[$0.key]?.value } }
 
     mutating func ask(for workload: SimulatedWorkload, at index: Int, lacksTemplate: Bool) -> CapacityRequest.Key {
         let key = CapacityRequest.Key(namespace: "ml", name: "\(workload.name).\(self.jobs[index]?.attempt ?? 1)")
-        var request = CapacityRequest(key: key, uid: "q\(self.requests.count + self.deletedMillis.count)")
+        var request = CapacityRequest(key: key, uid: "q\(self.requests.count + self.deletedCount)")
         var gang = workload
         (gang.name, gang.minMember) = (key.name, workload.podCount)
         let group = gang.podGroup ?? PodGroup(key: PodGroupKey(namespace: "ml", name: key.name), minMember: 1)
@@ -56,10 +55,10 @@ struct SimulatedKueue {
     }
 
     /// - Returns: The key of the request, if the job had one.
-    mutating func deleteRequest(of job: Int, atMillis now: Int64) -> CapacityRequest.Key? {
+    mutating func deleteRequest(of job: Int) -> CapacityRequest.Key? {
         guard let request = self.request(of: job) else { return nil }
         self.requests[request.key] = nil
-        self.deletedMillis[request.uid] = now
+        self.deletedCount += 1
         return request.key
     }
 
@@ -85,9 +84,5 @@ extension SimulatedReplica {
         var lastDeliveryMillis: Int64 = 0
         /// The last analysis whose requests have been explained.
         var notedCycle: UInt64?
-    }
-
-    func standIn(_ key: PodKey) -> ObservedPod? {
-        self.loop.request(of: key) == nil && !self.lateMembers.contains(key) ? nil : self.loop.pod(key)
     }
 }

@@ -1,9 +1,6 @@
 import ControlLoop
 
 extension SimulatedReplica {
-    /// Whether these actions begin a purchase.
-    func isBuying(_ actions: [PoolAction]) -> Bool { !self.newClaims(in: actions).isEmpty }
-
     /// The claims of the purchases that these actions begin.
     func newClaims(in actions: [PoolAction]) -> [LaunchClaim] {
         actions.compactMap { action in

@@ -32,31 +32,29 @@ struct SimulatedReplica {
     var clockJumps: [(atSeconds: Int64, seconds: Int64)] = []
     /// UIDs of the pods whose release or binding the process has requested.
     var committed: [PodKey: String] = [:]
-    /// Evictions that the process has requested and that were not refused: the pod's UID, and the last planning cycle
-    /// before the request.
-    private var evicted: [ActionID: (uid: String, cycle: UInt64)] = [:]
-    /// The UIDs of the pods whose eviction a policy has denied.
-    private var deniedEvictions: Set<String> = []
-    /// The process's releases, bindings and evictions that have taken effect or still may.
-    private(set) var calls: [ActionID: Action] = [:]
+    /// The node to which the process has last sent or nominated each pod, by UID.
+    private(set) var destinations: [String: NodeName] = [:]
+    /// UIDs of the pods whose eviction the process has requested, and of the other members of their gangs at that time.
+    private var stopping: Set<String> = []
+    private(set) var knowsThatWatchFails: Bool = false
     /// The pods as returned by direct reads, which may be newer than the watch.
     private var readPods: [PodKey: ObservedPod] = [:]
 
     /// The launch claims that the process has tried to write.
     var recordedTokens: Set<String> = []
-    /// The first loss of each gang that the process has seen.
-    var crashes: [PodGroupKey: SeenCrash] = [:]
     /// The process's launches through NodeClaims or ProvisioningRequests, by token.
     var orders: [String: OrderMemory] = [:]
     var extender = SimulatedExtender()
     var requests = RequestView()
     /// The members that the loop has been told of although they do not exist.
-    var lateMembers: Set<PodKey> = []
+    var lateMembers: [PodKey: PodState] = [:]
 
     init(seed: UInt64, seesWhole: Bool) {
         self.seed = seed
         self.seesWhole = seesWhole
     }
+
+    var published: PublishedPlan? { self.loop.published }
 
     /// Whether this process created the token.
     func owns(_ token: String) -> Bool { token.hasPrefix(self.loop.configuration.tokenPrefix + "-") }
@@ -65,69 +63,58 @@ struct SimulatedReplica {
         self.isAnalyzing = false
         self.polls = ChaosWorld.Polls()
         self.committed = [:]
-        (self.evicted, self.deniedEvictions) = ([:], [])
-        self.calls = [:]
+        (self.destinations, self.stopping, self.knowsThatWatchFails) = ([:], [], false)
         self.readPods = [:]
         self.extender = SimulatedExtender()
         self.recordedTokens = []
         self.orders = [:]
-        self.crashes = [:]
         self.requests = RequestView()
-        self.lateMembers = []
+        self.lateMembers = [:]
+    }
+
+    mutating func noteWatches(areFailing: Bool) {
+        self.knowsThatWatchFails = areFailing
+        self.loop.noteWatches(areFailing: areFailing)
     }
 
     mutating func noteAsked(_ action: Action) {
         switch action.kind {
-        case .release(let target, _), .bind(let target, _): self.committed[target.key] = target.uid
-        case .evict(let target, _): self.evicted[action.id] = (target.uid, self.loop.placementCycle ?? 0)
-        case .nominate, .read: return
+        case .release(let target, let assignment), .bind(let target, let assignment):
+            (self.committed[target.key], self.destinations[target.uid]) = (target.uid, assignment.node)
+        case .nominate(let target, let node): self.destinations[target.uid] = node
+        case .evict(let target, _):
+            self.stopping.insert(target.uid)
+            guard let gang = self.view.pods[target.key]?.state.group else { return }
+            self.stopping.formUnion(self.view.pods.values.filter { $0.state.group == gang }.map(\.uid))
+        case .read: break
         }
-        self.calls[action.id] = action
     }
 
-    /// Records that the action failed or never reached the server, so it can no longer take effect.
-    mutating func noteFailed(_ action: Action) { self.calls[action.id] = nil }
-
-    mutating func noteAnswer(_ id: ActionID, _ result: ActionResult) {
+    mutating func noteAnswer(_ result: ActionResult) {
         if case .found(let pod) = result { self.readPods[pod.state.key] = pod }
-        if case .rejected = result, let uid = self.evicted[id]?.uid {
-            self.evicted = self.evicted.filter { $0.value.uid != uid }
-            self.deniedEvictions.insert(uid)
-        }
     }
 
-    /// Whether the process has requested the pod's eviction before. A repeated request is the same eviction.
-    func hasEvicted(_ uid: String) -> Bool { self.evicted.values.contains { $0.uid == uid } }
-
-    /// Whether the call repeats an earlier one for the rest of a gang that has fallen below its minimum. That rest goes,
+    /// Whether the process has requested the eviction of the pod or of a peer before. The rest of a gang then follows,
     /// whatever has become of the reason.
-    func completesEviction(of pod: ObservedPod) -> Bool {
-        guard self.hasEvicted(pod.uid) || self.deniedEvictions.contains(pod.uid),
-            let gang = pod.state.group.flatMap({ self.view.groups[$0] })
-        else { return false }
-        return self.placedCount(of: gang.key, isGone: { _ in false }) < gang.minMember
-    }
+    func hasBegunToStop(_ uid: String) -> Bool { self.stopping.contains(uid) }
 
-    /// Whether the pod is terminating or missing in the last cycle's snapshot, or its eviction was requested since
-    /// then.
-    func isLeaving(_ pod: ObservedPod) -> Bool {
-        guard let published = self.loop.placements else { return false }
-        if self.evicted.values.contains(where: { $0.uid == pod.uid && $0.cycle == published.cycle }) { return true }
-        return published.snapshot.podIndex(of: pod.state.key).map { published.snapshot.pods[$0].isTerminating } ?? true
-    }
-
-    /// The number of the group's members that are bound to existing nodes and are not leaving.
-    func placedCount(of group: PodGroupKey, isGone: (ObservedPod) -> Bool) -> Int {
+    /// The number of the gang's members that are bound to existing nodes and are not leaving.
+    func stayingCount(of gang: PodGroupKey) -> Int {
         self.view.pods.keys.compactMap(self.pod).count { pod in
-            // A member on a deleted node is lost.
-            let stands = pod.state.node.map { self.view.nodes[$0] != nil } ?? false
-            return pod.state.group == group && stands && !pod.state.isTerminating && !isGone(pod)
+            pod.state.group == gang && pod.state.node.flatMap { self.view.nodes[$0] } != nil
+                && !pod.state.isTerminating && !self.hasBegunToStop(pod.uid)
         }
+    }
+
+    /// Also knows the pods that do not exist yet: late members, and those of Kueue's requests.
+    func state(of key: PodKey) -> PodState? {
+        self.pod(key)?.state ?? self.lateMembers[key]
+            ?? self.requests.watched.values.flatMap(\.value.standIns).map(\.state).first { $0.key == key }
     }
 
     /// The newest state of the pod that the process has seen, from its watch or a read.
     func pod(_ key: PodKey) -> ObservedPod? {
-        guard let watched = self.view.pods[key] else { return self.standIn(key) }
+        guard let watched = self.view.pods[key] else { return nil }
         guard let read = self.readPods[key], read.uid == watched.uid, read.version > watched.version else {
             return watched
         }

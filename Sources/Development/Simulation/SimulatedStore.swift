@@ -57,6 +57,10 @@ struct SimulatedStore {
     private(set) var budgets: [DisruptionBudget] = []
     /// UIDs of evicted pods, which have the condition `DisruptionTarget`.
     private(set) var evictedUIDs: Set<String> = []
+    /// UIDs of all pods that have had a node.
+    private(set) var boundUIDs: Set<String> = []
+    /// The server's clock.
+    var nowSeconds: Int64 = 0
     private(set) var claims: [String: LaunchClaim] = [:]
     private(set) var deviceClaims: [String: SimulatedDeviceClaim] = [:]
     /// The node pools of Berth's configuration, the same for all replicas.
@@ -131,12 +135,15 @@ struct SimulatedStore {
         self.changes.append(.groupGone(group))
     }
 
-    mutating func create(_ state: PodState, mechanism: ObservedPod.PlacementMechanism, asksExtender: Bool = false) {
+    mutating func create(
+        _ state: PodState, mechanism: ObservedPod.PlacementMechanism, asksExtender: Bool = false,
+        graceSeconds: UInt16 = 0
+    ) {
         self.uidCount += 1
         self.version += 1
         var observed = ObservedPod(
             state: state, uid: "u\(self.uidCount)", version: self.version, mechanism: mechanism)
-        observed.asksExtender = asksExtender
+        (observed.asksExtender, observed.graceSeconds) = (asksExtender, graceSeconds)
         observed.owner = state.labels["app"].map { OwnerKey(namespace: state.key.namespace, name: $0) }
         if state.replica != nil, state.usesDevices { observed.deletionCost = .unwritten }
         self.pods[state.key] = Pod(observed: observed)
@@ -223,6 +230,7 @@ struct SimulatedStore {
             return .conflict
         }
         if let bound = pod.state.node { return bound == node ? .succeeded : .conflict }
+        self.boundUIDs.insert(uid)
         self.update(key) { pod in
             pod.observed.state.schedulingPhase = .bound(node)
             pod.observed.state.nominatedNode = nil
@@ -294,7 +302,8 @@ struct SimulatedStore {
         if pod.state.node == nil {
             self.remove(key)
         } else if !pod.state.isTerminating {
-            self.update(key) { $0.observed.state.isTerminating = true }
+            let end: Int64? = pod.observed.graceSeconds == 0 ? nil : self.nowSeconds + Int64(pod.observed.graceSeconds)
+            self.update(key) { ($0.observed.state.isTerminating, $0.observed.terminatesBySeconds) = (true, end) }
         }
         return .succeeded
     }

@@ -54,6 +54,8 @@ struct SimulatedWorkload {
     /// The run time that the pods state, whatever their real one is.
     var estimateSeconds: Int64?
     var consentsToStop = false
+    /// The pods' `terminationGracePeriodSeconds`; 0 if Berth does not know it.
+    var graceSeconds: UInt16 = 0
     var owner: SimulatedOwner = SimulatedOwner()
 
     var group: PodGroupKey? { self.minMember.map { _ in PodGroupKey(namespace: "ml", name: self.name) } }

@@ -24,73 +24,22 @@ struct TeamShares {
     }
 
     /// Whether the pod's team exceeds its guarantee for the model of the pod, or of another member of its gang.
-    ///
-    /// - Parameter leaving: Pods that do not count, unless they are the pod or its peers.
-    func borrows(_ pod: PodState, after leaving: Set<PodKey> = []) -> Bool {
+    func borrows(_ pod: PodState) -> Bool {
         let team: String = self.policy.owner(of: pod)
         let own: [PodState] = [pod] + self.holders.filter { pod.group != nil && $0.group == pod.group }
-        let gone: Set<PodKey> = leaving.subtracting(own.map(\.key))
         return Set(own.map { self.model(of: $0.node) }).contains { model in
-            self.pods(of: team, on: model).filter { !gone.contains($0.key) }.cardThousandths
-                > self.guaranteed(to: team, on: model)
-        }
-    }
-
-    /// Whether these pods, with their future nodes, stay within their guarantee. A service goes before its team's jobs.
-    func guarantees(_ starting: [PodState]) -> Bool {
-        var after: TeamShares = self
-        after.holders += starting
-        return starting.filter(\.usesDevices).allSatisfy { pod in
-            pod.fillsGuaranteeFirst(among: after.holders, self.budgets)
-                ? !after.borrowsWithoutJobs(pod) : !after.borrows(pod)
-        }
-    }
-
-    /// Whether these waiting pods would exceed their guarantee on any node.
-    func borrowsEverywhere(_ waiting: [PodState]) -> Bool {
-        !self.nodes.keys.contains { node in
-            var pods: [PodState] = waiting
-            for index in pods.indices { pods[index].schedulingPhase = .bound(node) }
-            return self.guarantees(pods)
+            self.pods(of: team, on: model).cardThousandths > self.guaranteed(to: team, on: model)
         }
     }
 
     /// Whether the guarantee of the pod's team is too small even for its services and firm work.
-    func borrowsWithoutJobs(_ pod: PodState, after leaving: Set<PodKey> = []) -> Bool {
+    func borrowsWithoutJobs(_ pod: PodState) -> Bool {
         let (team, model) = (self.policy.owner(of: pod), self.model(of: pod.node))
         let first: [PodState] = self.pods(of: team, on: model).filter {
             $0.fillsGuaranteeFirst(among: self.holders, self.budgets)
-                && ($0.key == pod.key || !leaving.contains($0.key))
         }
         return first.withoutExtraMembers(of: self.groups, self.budgets).cardThousandths
             > self.guaranteed(to: team, on: model)
-    }
-
-    /// Whether a job of another team may evict the pod together with these.
-    func yieldsToOtherTeams(_ pod: PodState, with victims: Set<PodKey>) -> Bool {
-        guard pod.usesDevices else { return true }
-        guard self.borrows(pod, after: victims), self.keepsGuarantee(losing: pod, with: victims, among: self.holders)
-        else { return false }
-        guard pod.fillsGuaranteeFirst(among: self.holders, self.budgets) else { return true }
-        let first: [PodState] = self.holders.filter { $0.fillsGuaranteeFirst(among: self.holders, self.budgets) }
-        return self.borrowsWithoutJobs(pod, after: victims)
-            && self.keepsGuarantee(losing: pod, with: victims, among: first)
-    }
-
-    /// Whether those of `pods` that stay fill the guarantee of the pod's team, or the pod's workload alone exceeds it.
-    private func keepsGuarantee(losing pod: PodState, with victims: Set<PodKey>, among pods: [PodState]) -> Bool {
-        let team: String = self.policy.owner(of: pod)
-        let own: [PodState] = self.holders.filter {
-            $0.key == pod.key || pod.group != nil && $0.group == pod.group && victims.contains($0.key)
-        }
-        let staying: [PodState] = pods.filter { self.policy.owner(of: $0) == team && !victims.contains($0.key) }
-        return own.contains { member in
-            let model: String? = self.model(of: member.node)
-            let guaranteed: Int = self.guaranteed(to: team, on: model)
-            let kept: [PodState] = staying.filter { self.model(of: $0.node) == model }
-            let lost: [PodState] = own.filter { self.model(of: $0.node) == model }
-            return kept.cardThousandths >= guaranteed || lost.cardThousandths > guaranteed
-        }
     }
 }
 
