@@ -29,7 +29,7 @@ struct RestingLoopTests {
     func futileMove() {
         let pod: ObservedPod = Self.pod("a", gpus: 2, on: "m1")
         var world: CapacityWorld = CapacityWorld.bought(1, pods: [pod])
-        world.loop.moves.history.pause(
+        world.loop.history.pause(
             [.controller(pod.state.controller)], from: .emptying,
             until: world.loop.configuration.wallTime(at: Instant(millis: 28 * 3_600_000)))
         world.apply(.nodeChanged(CapacityWorld.node("free")))

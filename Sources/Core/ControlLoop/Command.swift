@@ -45,8 +45,12 @@ extension ControlLoop {
             case .backOff(let claim): self.launches.noteTaken(claim, self.now)
             case .noteRetiring(let machine, let token): self.launches.noteRetiring(machine, of: token)
             case .list(let pool): self.launches.requestList(of: pool, self.now)
-            case .endScaleDown(let node): self.scaleDowns.finish(node)
-            case .resumeScaleDown(let node): self.scaleDowns.resume(node, self.configuration, self.now)
+            case .endScaleDown(let node):
+                self.scaleDowns.finish(node)
+                self.disruptions.forget(node)
+            case .resumeScaleDown(let node) where node.replacementTaint != nil || node.taints.contains(.emptying):
+                self.disruptions.adopt(node, self.view)
+            case .resumeScaleDown(let node): self.scaleDowns.drain(node.name)
             case .noteUntainted(let node): self.interruptions.untainted(node)
             case .noteUse(let node): self.scaleDowns.noteUse(of: node)
             case .showStandIn(let pod): if self.see(pod, self.now) { self.outbox.requestCycle() }

@@ -9,16 +9,12 @@ extension ControlLoop {
         if self.isPaused { self.cancelScaleDowns() }
         if !self.isBlind, !self.scaleDowns.steps.isEmpty {
             self.perform(self.scaleDowns.step(self.taintWrites, self.view))
-            // A new leader first reads the stored places, so that it need not guess them or cancel the moves.
-            if now >= self.holdRecord.recallEnd {
-                self.perform(self.moves.step(&self.scaleDowns, &self.holds, self.view))
-            }
         }
         if !self.interruptions.isIdle { self.perform(self.interruptions.step(self.view)) }
-        self.stepEvictions(now)
+        self.stepDisruptions(now)
         self.stepLaunches(now)
         if self.configuration.taintsNodes,
-            !self.cluster.leavingNodes.isEmpty
+            !self.cluster.leavingNodes.isEmpty || !self.disruptions.numberByNode.isEmpty
                 || !self.taintWrites.isIdle(self.launches, self.scaleDowns, self.interrupted)
         {
             self.perform(self.taintWrites.step(self.view, &self.outbox))
@@ -77,8 +73,8 @@ extension ControlLoop {
         self.purchasing.stepDown()
         self.recovery.stepDown()
         self.scaleDowns = ScaleDowns()
-        self.moves.emptying = Consolidation()
-        self.moves.replacements = Replacements()
+        self.methods.emptying = Consolidation()
+        self.methods.replacements = Replacements()
         self.interruptions = Interruptions()
         self.taintWrites = TaintWrites()
         self.checkpointMarks = CheckpointMarks()
@@ -90,7 +86,7 @@ extension ControlLoop {
     func capacityCycleDeadlines(after time: Instant) -> [Instant] {
         let nodes =
             self.managesNodes
-            ? [self.purchasing.nextSurvey, self.moves.emptying.nextSurvey, self.moves.replacements.nextSurvey] : []
+            ? [self.purchasing.nextSurvey, self.methods.emptying.nextSurvey, self.methods.replacements.nextSurvey] : []
         let drains: [Instant] = self.cluster.leavingNodes.isEmpty ? [] : self.view.departureDeadlines(after: time)
         return (nodes + [self.recovery.nextSurvey(after: time)]).compactMap(\.self) + self.placeholders.deadlines
             + drains + (self.interrupted.notices.isEmpty ? [] : self.view.protectionEnds)

@@ -7,10 +7,13 @@ extension ControlLoop {
     mutating func runCycle(_ now: Instant) {
         if self.isLeader { self.markInterruptedPods() }
         if let stored = self.holdRecord.recalledHistory.take() {
-            self.moves.history.recall(stored, self.pods)
-            for pod in self.moves.history.inherited.keys { self.kept.noteChange(of: pod) }
+            self.history.recall(stored, self.pods)
+            for pod in self.history.inherited.keys { self.kept.noteChange(of: pod) }
         }
-        self.moves.sweep(self.configuration, now)
+        if now >= self.nextSweep {
+            self.history.sweep(self.configuration, self.configuration.wallTime(at: now))
+            self.nextSweep = now + self.configuration.leavingMillis
+        }
         if case let late = self.purchasesFirst.excuseLate(now), !late.isEmpty { self.placer.retry(late) }
         // Otherwise the analysis revises the spares. The first cycle must not give them away before that.
         if !self.configuration.worksInBackground || self.cycleCount == 0 {
@@ -66,9 +69,9 @@ extension ControlLoop {
     private mutating func carryOut(_ outcome: PlanOutcome, _ now: Instant) {
         guard self.isLeader, case .accepted = outcome.verdict else { return }
         var (plan, delayed) = (outcome.plan, [Assignment]())
-        if !self.moves.forGangs.isIdle || !plan.spreadGangs.isEmpty {
-            if self.moves.forGangs.review(plan, self.view) { self.outbox.requestCycle() }
-            delayed = self.moves.forGangs.delay(&plan, self.view)
+        if !self.disruptions.rooms.isEmpty { self.take(self.disruptions.review(plan, self.view)) }
+        if !self.methods.forGangs.isIdle || !plan.spreadGangs.isEmpty {
+            delayed = self.methods.forGangs.delay(&plan, self.view)
             if !delayed.isEmpty { self.requestAnalysis() }
         }
         for pod in self.emptyMachines.admitPreemptors(of: &plan) {
@@ -95,8 +98,12 @@ extension ControlLoop {
         // A preemptor whose victims are already terminating keeps its nodes.
         if self.isPaused { own.removeAll { !$0.victims.isEmpty } }
         self.nominate(plan, preempting: own, delayed: delayed, now)
-        let due: [Preemption] = own.isEmpty ? [] : self.grounds.due(among: own)
-        self.evict(self.preemptions.begin(due, isBlind: self.isBlind, self.configuration, now))
+        let due: [Preemption] = own.isEmpty ? [] : self.view.due(among: own)
+        let proposals: [Preemptions.Victims] = Preemptions.victims(of: due)
+        let waiting: Set<Int> = self.evict(proposals.map(\.pods))
+        for (position, victims) in proposals.enumerated() where !self.isBlind && !waiting.contains(position) {
+            self.preemptions.pause(victims.preemptors, self.configuration, now)
+        }
     }
 
     private var mayKeepBoughtNodes: Bool {

@@ -18,12 +18,7 @@ extension ControlLoop {
         self.analysisPace.hurry(self.now)
         self.outbox.requestCycle()
         self.purchasing.stepDown()
-        if isPaused {
-            self.placeholders.withdrawJobs()
-            for (number, pods) in self.evictions.revocable where !self.grounds.stillWants(pods) {
-                self.take(self.evictions.advance(number, isWanted: false, self.view))
-            }
-        }
+        if isPaused { self.placeholders.withdrawJobs() }
         for node in self.nodes.values.filter(\.healthFacts.isDueForRepair).sorted(by: { $0.name < $1.name }) {
             self.noteNode(node, self.now)
         }

@@ -19,15 +19,12 @@ extension ControlLoop {
             return !self.closedNodes().contains(assignment.node)
         case .evict, .nominate, .read: break
         }
-        guard case .evict(let target, let reason) = action.kind, !action.isDryRun else { return true }
+        guard case .evict(let target, _) = action.kind, !action.isDryRun else { return true }
         guard !self.isBlind, self.decisions[target.key]?.call.busy == action.id, let pod = self.pods[target.key] else {
             return false
         }
         if !self.isPaused, Instant(millis: time) < since + Self.freshMillis { return true }
-        let isWanted: Bool = self.grounds.stillWants([target.key: reason])
-        return if case .now = self.evictions.retry(of: pod, reason, isWanted: isWanted, self.view) { true } else {
-            false
-        }
+        return if case .now = self.disruptions.retry(of: pod.state, self.holds, self.view) { true } else { false }
     }
 
     /// False for an action of an earlier term as leader, and for a scale-down that was cancelled or has lost its proofs.

@@ -35,7 +35,8 @@ public struct ControlLoop: Sendable {
     var preemptions = Preemptions()
     var victimClaims: VictimClaims = VictimClaims()
     var purchasesFirst: PurchasesFirst
-    var evictions = Evictions()
+    var disruptions: Disruptions = Disruptions()
+    var history: WorkHistory = WorkHistory()
     var lostReplicas = LostReplicas()
     var spotAvoidance: SpotAvoidance
     var emptyMachines: EmptyMachines
@@ -59,12 +60,14 @@ public struct ControlLoop: Sendable {
     var scaleDowns = ScaleDowns()
     var cleanups = Cleanups()
     var placeholders: Placeholders = Placeholders()
-    var moves = Moves()
+    var methods: MoveMethods = MoveMethods()
     var startTimeouts = StartTimeouts()
     private var cycleDueMillis: Instant?
     /// When the last cycle ran.
     private(set) var cycleMillis = Instant.min
     var cycleCount: UInt64 = 0
+    /// When `history` next forgets what no longer counts.
+    var nextSweep: Instant = .min
     var kept = KeptSnapshot()
     /// The planner's indexed form of the cluster of the last plan. The search for moves and the next cycle reuse it.
     @Indirect var compiled = CompiledCluster()
@@ -113,7 +116,7 @@ public struct ControlLoop: Sendable {
         var deadlines = [cycle ?? self.cycleDeadlines(after: self.cycleMillis).min()].compactMap(\.self)
         if self.isLeader {
             deadlines += self.decisions.deadlines + self.capacityDeadlines + self.holds.nominations.writeDeadlines
-            deadlines += self.evictions.deadlines
+            deadlines += [self.disruptions.deadlines(self.configuration).earliest(after: self.now)].compactMap(\.self)
         }
         if self.hasSynced, let due = self.health.nextDeadline(isLeader: self.isLeader) {
             deadlines.append(max(due, self.now))
@@ -174,7 +177,7 @@ public struct ControlLoop: Sendable {
     }
 
     private mutating func stepRecords(_ now: Instant) {
-        self.holdRecord.step(self.holds, self.moves.history, self.role, self.configuration, &self.outbox, now)
+        self.holdRecord.step(self.holds, self.history, self.role, self.configuration, &self.outbox, now)
         if self.launches.takeMarketNews() { self.marketRecord.noteChange() }
         self.marketRecord.step(self.launches.market, self.role, pools: self.declaredPools, &self.outbox, now)
         self.monthlyLimit.step(mayWrite: self.isLeader && self.hasSynced, &self.outbox, now)
@@ -280,7 +283,7 @@ public struct ControlLoop: Sendable {
         ]
         return ends.compactMap { seconds in
             seconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
-        } + self.moves.forGangs.deadlines
+        } + self.methods.forGangs.deadlines
             + [self.newNodeWaits.deadline, self.purchasesFirst.deadline, self.emptyMachines.deadline].compactMap(\.self)
     }
 
@@ -328,7 +331,7 @@ public struct ControlLoop: Sendable {
     private mutating func stepDown(_ now: Instant) {
         self.isLeader = false
         self.analyses.forgetRequest()
-        self.take(self.evictions.stepDown())
+        self.take(self.disruptions.stepDown())
         self.outbox.stepDown()
         self.decisions.stepDown(now)
         (self.preemptions, self.victimClaims) = (Preemptions(), VictimClaims())

@@ -38,16 +38,20 @@ struct TaintWrites: Sendable {
             leaving.formUnion(launch.claim.machines(.leaving).compactMap { view.cluster.nodeByMachine[$0] })
             joined.formUnion(launch.claim.machines(.joined).compactMap { view.cluster.nodeByMachine[$0] })
         }
-        for name in leaving.union(joined).union(view.scaleDowns.steps.keys).union(view.interrupted.taintedNodes)
+        for name in leaving.union(joined).union(view.scaleDowns.steps.keys).union(view.disruptions.numberByNode.keys)
+            .union(view.interrupted.taintedNodes)
             .sorted()
         {
             guard let node = view.nodes[name] else { continue }
             let isTainted = node.taints.contains { $0.key == Taint.scaleDown.key }
+            let move: Disruption? = view.disruptions.freeing(name)
             switch view.scaleDowns[name] {
+            case _ where move != nil:
+                if move?.fateOfNodes == .emptying, !isTainted {
+                    self.write(.emptying, on: name, isPresent: true, &outbox, view.now)
+                }
             case .draining: if !isTainted { self.write(.scaleDown, on: name, isPresent: true, &outbox, view.now) }
-            case .emptying: if !isTainted { self.write(.emptying, on: name, isPresent: true, &outbox, view.now) }
             case .cancelled: if isTainted { self.write(.scaleDown, on: name, isPresent: false, &outbox, view.now) }
-            case .replaced: break
             case nil:
                 if leaving.contains(name) {
                     if !isTainted { self.write(.scaleDown, on: name, isPresent: true, &outbox, view.now) }
@@ -59,8 +63,9 @@ struct TaintWrites: Sendable {
                 let seconds = view.configuration.wallTime(at: notice.takenMillis).seconds
                 let wanted: Taint = notice.isForRepair ? .repair(atSeconds: seconds) : .interruption(atSeconds: seconds)
                 if !node.taints.contains(wanted) { self.write(wanted, on: name, isPresent: true, &outbox, view.now) }
-            } else if case .replaced(let replacement)? = view.scaleDowns[name] {
-                let wanted = Taint.replacement(atSeconds: view.configuration.wallTime(at: replacement.end).seconds)
+            } else if let move, move.fateOfNodes == .replacing {
+                let wanted = Taint.replacement(
+                    atSeconds: view.configuration.wallTime(at: move.since + Taint.replacementMillis).seconds)
                 if node.replacementTaint == nil { self.write(wanted, on: name, isPresent: true, &outbox, view.now) }
             } else if view.scaleDowns[name] == .cancelled, let taint = node.replacementTaint {
                 self.write(taint, on: name, isPresent: false, &outbox, view.now)

@@ -50,7 +50,7 @@ extension ControlLoop {
 
     /// Whether a workload could start now, and waits only for the analysis.
     package var isAnalysisAwaited: Bool {
-        !self.moves.forGangs.delayedGangs(self.now).isEmpty
+        !self.methods.forGangs.delayedGangs(self.now).isEmpty
             || self.placementOutcome?.plan.reservations.contains { !$0.lateBorrowers.isEmpty } == true
     }
 

@@ -58,7 +58,7 @@ extension ControlLoop {
             self.notePlacement(of: pod.state, on: node)
         }
         if known?.uid != pod.uid, !pod.isLateMember {
-            self.moves.history.noteNew(pod.state, self.configuration.wallTime(at: now))
+            self.history.noteNew(pod.state, self.configuration.wallTime(at: now))
         }
         if known?.uid != pod.uid, pod.state.runTime.queuedSeconds != nil { self.holds.noteReturn(of: pod.state) }
         if known == nil { self.impairedGangs.recallLoss(from: pod, now) }
@@ -124,7 +124,7 @@ extension ControlLoop {
         self.recovery.podRemoved(key)
         self.preemptions.forget(key)
         self.purchasesFirst.forget(key)
-        self.moves.history.inherited[key] = nil
+        self.history.inherited[key] = nil
         self.spotAvoidance.forget(key)
         self.cleanups.forget(key)
         self.holds.nominations.forget(key)
@@ -134,18 +134,18 @@ extension ControlLoop {
 
     /// Ends the hold of a moved pod whose successor this may be.
     mutating func notePlacement(of pod: PodState, on node: NodeName) {
-        guard let left = self.holds.notePlacement(of: pod, in: self.gangs.gang(of: pod), on: node, self.pods),
-            case .emptying(var emptying)? = self.scaleDowns[left]
-        else { return }
-        emptying.noteSuccessor(on: node)
-        self.scaleDowns.empty(left, emptying)
+        guard let left = self.holds.notePlacement(of: pod, in: self.gangs.gang(of: pod), on: node, self.pods) else {
+            return
+        }
+        self.disruptions.noteSuccessor(from: left, on: node)
     }
 
     private mutating func noteStop(of pod: ObservedPod) {
-        self.evictions.podLeft(pod.state.key)
+        let hasSucceeded: Bool = self.holds.succeeded.contains(pod.state.key)
+        self.disruptions.podLeft(pod.state.key, from: hasSucceeded ? nil : self.gangs.gang(of: pod.state))
         if pod.state.node != nil { self.holds.noteStop(of: pod.state, in: self.gangs.gang(of: pod.state), self.now) }
         self.extenderBookings.noteStop(of: pod.state, self.gangs)
-        self.moves.history.noteStop(of: pod, hasSucceeded: self.holds.succeeded.contains(pod.state.key), self.view)
+        self.history.noteStop(of: pod, hasSucceeded: hasSucceeded, self.view)
         if pod.replica != nil { self.lostReplicas.noteStop(of: pod, self.view) }
     }
 
@@ -162,9 +162,7 @@ extension ControlLoop {
         guard self.isLeader else { return }
         for machine in self.cluster.machinesByNode[node.name] ?? [] { self.launches.nodeChanged(of: machine) }
         self.perform(self.interruptions.nodeChanged(node, self.view))
-        guard node.replacementTaint != nil, self.scaleDowns[node.name] == nil,
-            self.interrupted.notices[node.name] == nil
-        else { return }
+        guard node.replacementTaint != nil, self.view.fate(of: node.name) == .stays else { return }
         // A node outlasts its deleted machine, and must keep its taints.
         let isGivenUp: Bool =
             node.taints.contains(.scaleDown) || node.machine.map(self.launches.tombstones.isGone) == true
@@ -177,6 +175,7 @@ extension ControlLoop {
         self.cluster.forgetMachine(of: name)
         self.deadNodes.forget(name)
         self.scaleDowns.nodeRemoved(name)
+        self.disruptions.forget(name)
         self.taintWrites.nodeRemoved(name)
         self.perform(self.interruptions.nodeRemoved(name, self.view))
     }

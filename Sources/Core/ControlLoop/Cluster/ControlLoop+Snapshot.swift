@@ -27,7 +27,7 @@ extension ControlLoop {
         let planned: PlannedCluster = PlannedCluster(
             view: view, decided: decided, unsettledGroups: self.kept.unsettledGroups,
             topologyWaits: self.topologyWaits, spotAvoidance: self.spotAvoidance, spentMonth: self.spentMonth,
-            newNodeWaits: self.newNodeWaits, moves: self.moves.forGangs,
+            newNodeWaits: self.newNodeWaits, rooms: self.disruptions.rooms,
             preemptions: self.preemptions)
         return self.kept.update(to: planned)
     }
@@ -53,7 +53,7 @@ extension ControlLoop {
         facts.gatheringGroups = gathering
         facts.pods = self.pinned.podsToCompare(now).union(self.decisions.refusals.keys).union(self.preemptions.pods)
         facts.nominations = self.holds.nominations.nodes
-        if !self.moves.forGangs.isIdle { facts.pods.formUnion(self.moves.forGangs.awaiting) }
+        facts.pods.formUnion(self.disruptions.rooms.flatMap(\.members))
         for group in gathering { facts.pods.formUnion(self.cluster.members(of: group).map(\.state.key)) }
         facts.closedNodes = view.closedNodes()
         self.extenderBookings.review(closed: facts.closedNodes, view)

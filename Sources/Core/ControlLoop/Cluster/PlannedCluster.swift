@@ -13,7 +13,7 @@ struct PlannedCluster {
     let spotAvoidance: SpotAvoidance
     let spentMonth: SpentMonth
     let newNodeWaits: NewNodeWaits
-    let moves: MovesForGangs
+    let rooms: [Disruption.Room]
     let preemptions: Preemptions
 
     /// - Returns: The snapshot, and the groups that its pods name but that do not exist.
@@ -137,7 +137,9 @@ struct PlannedCluster {
         }
         if let node = self.decided.nominations[state.key] { state.nominatedNode = node }
         if self.newNodeWaits.contains(state.key) { state.queueStanding = .awaitsNewNode }
-        self.moves.apply(to: &state, self.view.now)
+        if let room = self.rooms.first(where: { self.view.now < $0.end && $0.members.contains(pod.state.key) }) {
+            (state.queueStanding, state.nominatedNode) = (.awaitsMoves, room.nodes[state.key])
+        }
         if self.view.configuration.isPlacedByOthers(pod) || !pod.canUseNominatedNodes { state.mayBorrow = false }
         if self.view.isPaused || self.preemptions.isPaused(state.key, self.view.now)
             || !self.view.configuration.plansVictims(for: pod)

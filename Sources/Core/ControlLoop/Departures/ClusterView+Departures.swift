@@ -7,7 +7,7 @@ extension ClusterView {
 
     func isDraining(_ node: NodeState) -> Bool { node.departure.isDraining(atSeconds: self.wallSeconds) }
 
-    /// Whether `DrainMoves` takes the work off the node now. `Replacements` does that for a bought node that has drifted.
+    /// Whether `LeavingWork` takes the work off the node now. `Replacements` does that for a bought node that has drifted.
     /// A pool's node whose claim is unknown keeps its work, because the pool's budgets may forbid the move.
     func isVacated(_ node: NodeState) -> Bool {
         if self.isDraining(node) { return true }

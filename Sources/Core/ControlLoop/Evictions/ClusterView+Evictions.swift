@@ -16,10 +16,17 @@ extension PodLocations {
             terminating: self.cluster.terminations.since.keys.compactMap { pods[$0]?.state },
             minRunSeconds: self.configuration.planner.queue.minRunSeconds,
             atSeconds: self.configuration.wallTime(at: self.now).seconds)
-        let going = self.decisions.evictions.keys.filter { excluded[$0] == nil && !self.turns.pods.contains($0) }
+        let going = self.decisions.evictions.keys.filter {
+            excluded[$0] == nil && !self.disruptions.waitingPods.contains($0)
+        }
         ledger.spend((going + self.decisions.gone).compactMap { pods[$0]?.state })
         return ledger
     }
+
+    func gang(of key: PodKey) -> PodGroupKey? { self.pods[key].flatMap { self.gangs.gang(of: $0.state) } }
+
+    /// The pods that exist.
+    func states(of keys: some Sequence<PodKey>) -> [PodState] { keys.compactMap { self.pods[$0]?.state } }
 
     /// The pods that exist and are not leaving.
     func stayingPods(_ keys: some Sequence<PodKey>) -> [PodState] {
@@ -27,7 +34,7 @@ extension PodLocations {
     }
 }
 
-/// What the parts ask before they propose an eviction. `Evictions` asks again before it evicts.
+/// What the parts ask before they propose an eviction. `Disruptions` asks again before it evicts.
 extension ClusterView {
     func cause(of reason: EvictionReason) -> EvictionCause {
         switch reason {

@@ -12,8 +12,6 @@ struct Holds: Sendable {
     var spares = Spares()
     private(set) var crashed = CrashedGangs()
     private var successors: [StandIn: [Successor]] = [:]
-    /// The gangs for which places are kept, and none of whose members has stopped since.
-    private var awaitedMoves: Set<PodGroupKey> = []
     /// The pods that have succeeded, until the next review.
     private(set) var succeeded: Set<PodKey> = []
     /// The moves that were recalled since the last review.
@@ -77,11 +75,8 @@ struct Holds: Sendable {
         if let count = self.crashed.awaitedCounts[gang] { self.crashed.awaitedCounts[gang] = max(1, count - 1) }
     }
 
-    mutating func noteEviction(from gang: PodGroupKey) { self.awaitedMoves.remove(gang) }
-
     /// Call it when a pod with a node begins to terminate, or is gone.
     mutating func noteStop(of pod: PodState, in gang: PodGroupKey?, _ now: Instant) {
-        if let gang { self.awaitedMoves.remove(gang) }
         guard !self.successors.isEmpty else { return }
         self.renew(Self.moved(pod, gang), now) { gang != nil || $0.pod.key == pod.key }
     }
@@ -91,9 +86,6 @@ struct Holds: Sendable {
             self.successors[standIn]?[index].end = now + Owners.patienceMillis
         }
     }
-
-    /// Whether places are kept for the gang, and none of its members has stopped since.
-    func awaitsMove(of gang: PodGroupKey) -> Bool { self.awaitedMoves.contains(gang) }
 
     /// Keeps the reservation of a waiting pod that Kueue deletes, and those of the other members of its gang.
     ///
@@ -112,14 +104,13 @@ struct Holds: Sendable {
         _ = self.successors[StandIn(for: pod, in: nil, because: .requeued)]?.popLast()
     }
 
-    /// Keeps these places for the successors of pods that are about to be evicted.
+    /// Keeps these places for the successors of pods that are about to be evicted. The hold for a pod that stays after all ends by itself.
     mutating func keep(_ places: [Assignment], _ view: ClusterView) {
         let moved = view.stayingPods(places.map(\.pod))
         let keys = Set(moved.map(\.key))
         // An earlier move of these pods may have failed.
         for standIn in Set(moved.map { Self.moved($0, view.gangs.gang(of: $0)) }) {
             self.successors[standIn]?.removeAll { keys.contains($0.pod.key) }
-            if let gang = standIn.workload.gang { self.awaitedMoves.insert(gang) }
         }
         for place in places {
             guard let pod = view.pods[place.pod] else { continue }
@@ -129,8 +120,7 @@ struct Holds: Sendable {
         }
     }
 
-    /// Ends the hold for the successor of a pod that stays after all, or has succeeded.
-    mutating func cancelMove(of pod: PodState, in gang: PodGroupKey?) {
+    private mutating func cancelMove(of pod: PodState, in gang: PodGroupKey?) {
         let standIn = Self.moved(pod, gang)
         let left = self.successors[standIn, default: []].filter { $0.pod.key != pod.key }
         self.successors[standIn] = left.isEmpty ? nil : left
@@ -139,17 +129,6 @@ struct Holds: Sendable {
     /// The node that is kept for the successor of a pod that is being moved.
     func destination(of pod: PodState, in gang: PodGroupKey?) -> NodeName? {
         self.successors[Self.moved(pod, gang)]?.last { $0.pod.key == pod.key }?.node
-    }
-
-    /// Whether the nodes that are kept for the successors of these pods take pods. A gang that has lost its minimum also
-    /// needs those for the members that have gone.
-    func areDestinationsOpen(of pods: [PodState], _ view: ClusterView) -> Bool {
-        let nodes: [NodeName] = Dictionary(grouping: pods, by: view.gangs.gang).flatMap { gang, own in
-            gang.map { view.state(of: $0, keeping: Set(view.decisions.evictions.keys)) } == .broken
-                ? self.successors[Self.moved(own[0], gang), default: []].map(\.node)
-                : own.compactMap { self.destination(of: $0, in: gang) }
-        }
-        return nodes.allSatisfy { view.nodes[$0]?.isClosed == false && !view.isTaken($0) }
     }
 
     /// The nodes to which pods are being moved.
@@ -277,11 +256,6 @@ struct Holds: Sendable {
                 self.crashed.awaitedCounts[gang] = nil
             }
             self.successors[standIn] = left.isEmpty ? nil : left
-        }
-        // Other members may have taken the places during the notice.
-        self.awaitedMoves = self.awaitedMoves.filter { [successors] gang in
-            successors[StandIn(for: .gang(gang), because: .moved)] != nil
-                || view.boundMembers(of: gang).contains { view.decisions.evictions[$0.key] != nil }
         }
         let patience: Int64 = Owners.patienceMillis / 1000
         for (gang, restart) in self.restarts {

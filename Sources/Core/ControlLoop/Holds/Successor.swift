@@ -29,7 +29,7 @@ extension ClusterView {
         }
         let membersGone: Instant? = members.compactMap(self.graceEnd).max()
         let gangMoves: Bool =
-            !members.isEmpty && successors.compactMap { $0.runningPod(self.pods) }.contains(where: self.isBeingMoved)
+            !members.isEmpty && successors.compactMap { $0.runningPod(self.pods) }.contains(where: self.isLeaving)
         var count: Int = 0
         return successors.compactMap { known in
             var successor: Successor = known
@@ -39,7 +39,7 @@ extension ClusterView {
                 if isLeader, successor.end < self.now + Owners.patienceMillis / 2 {
                     successor.end = self.now + Owners.patienceMillis
                 }
-                return (isLeader ? gangMoves || self.isBeingMoved(pod) : self.now < successor.end) ? successor : nil
+                return (isLeader ? gangMoves || self.isLeaving(pod) : self.now < successor.end) ? successor : nil
             }
             let gone: Instant? = membersGone ?? self.pods[successor.pod.key].flatMap(self.graceEnd)
             successor.end =
@@ -62,10 +62,6 @@ extension ClusterView {
         return self.cluster.pods(of: service).contains {
             $0.state.controller != pod.controller && !self.isLeaving($0) && self.place(of: $0) == nil
         }
-    }
-
-    private func isBeingMoved(_ pod: ObservedPod) -> Bool {
-        self.isLeaving(pod) || pod.state.node.flatMap { self.scaleDowns[$0] }?.movesPods == true
     }
 
     /// Nil unless the pod is terminating, and within its grace period.

@@ -14,7 +14,8 @@ extension ControlLoop {
         for machine in busy.flatMap(\.claim.machines) where machine.phase != .expected {
             guard let node = self.cluster.node(of: machine.id) else { continue }
             self.deadNodes.note(node, self.configuration, now)
-            guard node.isDown, machine.phase == .joined, !node.refusesDisruption, self.scaleDowns[node.name] == nil
+            guard node.isDown, machine.phase == .joined, !node.refusesDisruption, self.scaleDowns[node.name] == nil,
+                self.disruptions.numberByNode[node.name] == nil
             else { continue }
             if self.view.proofForDeleting(node) == .dead { self.scaleDowns.drain(node.name) }
         }

@@ -22,22 +22,40 @@ struct Preemptions: Sendable {
 
     mutating func forget(_ pod: PodKey) { self.pauses[pod] = nil }
 
-    /// The evictions of the victims. Each preemptor then pauses, unless a blind leader evicts nothing.
-    mutating func begin(
-        _ preemptions: [Preemption], isBlind: Bool, _ configuration: ControlLoopConfiguration, _ now: Instant
-    ) -> [Eviction] {
-        preemptions.compactMap { preemption in
-            guard let first = preemption.reservations.first?.pod, let disruption = preemption.disruptions.first else {
-                return nil
-            }
-            if !isBlind { self.pause(preemption.reservations.map(\.pod), configuration, now) }
-            let reason: EvictionReason =
-                disruption.isForGuarantee ? .aboveGuarantee(for: first) : .preempted(for: first)
-            return Eviction(preemption.victims.map { ($0, reason) }) { $1 }
-        }
+    /// Pods that are evicted together, and the pods that get their capacity.
+    struct Victims {
+        var pods: Eviction
+        var preemptors: [PodKey]
+        fileprivate var gangs: Set<PodGroupKey>
     }
 
-    private mutating func pause(_ pods: [PodKey], _ configuration: ControlLoopConfiguration, _ now: Instant) {
+    /// The evictions of a plan. Preemptions that take members of one gang count on each other, so they become one.
+    static func victims(of preemptions: [Preemption]) -> [Victims] {
+        var all: [Victims] = []
+        for preemption in preemptions {
+            guard let first = preemption.reservations.first?.pod, let kind = preemption.disruptions.first else {
+                continue
+            }
+            let reason: EvictionReason = kind.isForGuarantee ? .aboveGuarantee(for: first) : .preempted(for: first)
+            var new: Victims = Victims(
+                pods: Eviction(preemption.victims.map { ($0, reason) }) { $1 },
+                preemptors: preemption.reservations.map(\.pod),
+                gangs: Set(preemption.disruptions.compactMap(\.group)))
+            // Only the victims of a take-back get a notice.
+            func isLinked(_ other: Victims) -> Bool {
+                !other.gangs.isDisjoint(with: new.gangs) && other.pods.values.first?.needsNotice == reason.needsNotice
+            }
+            while !new.gangs.isEmpty, let other = all.firstIndex(where: isLinked).map({ all.remove(at: $0) }) {
+                new = Victims(
+                    pods: new.pods.merging(other.pods) { $1 }, preemptors: other.preemptors + new.preemptors,
+                    gangs: new.gangs.union(other.gangs))
+            }
+            all.append(new)
+        }
+        return all
+    }
+
+    mutating func pause(_ pods: [PodKey], _ configuration: ControlLoopConfiguration, _ now: Instant) {
         for pod in pods {
             let count = self.pauses[pod]?.count ?? 0
             let wait = min(

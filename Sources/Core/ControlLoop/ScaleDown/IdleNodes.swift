@@ -26,18 +26,11 @@ struct IdleNodes {
     /// Cancels the scale-downs of nodes that are needed after all.
     func keepNeeded(_ view: ClusterView) -> [Proposal] {
         let reused = view.nodesAwaitingRemoval.intersection(self.wanted).sorted().map(Proposal.keep)
-        return reused
-            + view.scaleDowns.steps.sorted { $0.key < $1.key }.compactMap { name, step -> Proposal? in
-                guard let node = view.nodes[name], self.wanted.contains(name) || node.refusesDisruption else {
-                    return nil
-                }
-                return switch step {
-                case .emptying: .cancelMove(name)
-                case .draining: .keep(name)
-                case .replaced: node.refusesDisruption ? .cancelMove(name) : nil
-                case .cancelled: nil
-                }
-            }
+        let closing: [NodeName] = view.scaleDowns.closedNodes.sorted().filter {
+            self.wanted.contains($0) || view.nodes[$0]?.refusesDisruption == true
+        }
+        return reused + closing.map(Proposal.keep)
+            + view.disruptions.nodes(with: .emptying).filter(self.wanted.contains).map(Proposal.cancelMove)
     }
 
     /// Chooses the nodes to scale down: nodes that have been empty, and not needed by any plan, for `idleMillis`.

@@ -6,19 +6,8 @@ struct ScaleDowns: Sendable {
     enum Step: Hashable {
         /// The node is tainted or about to be. The value is when the watch first showed the taint.
         case draining(taintedMillis: Instant?)
-        /// The node's pods are moved away first.
-        case emptying(Emptying)
-        case replaced(Replacement)
         /// A pod uses the node or is about to, or the scale-down was abandoned: the taint is removed.
         case cancelled
-
-        /// Whether `Moves` carries out this step.
-        var movesPods: Bool {
-            switch self {
-            case .emptying, .replaced: true
-            case .draining, .cancelled: false
-            }
-        }
     }
 
     private(set) var steps: [NodeName: Step] = [:]
@@ -30,20 +19,7 @@ struct ScaleDowns: Sendable {
     /// Nodes on which no pod may be placed.
     var closedNodes: [NodeName] { self.steps.filter { $0.value != .cancelled }.map(\.key) }
 
-    /// Nodes that are being emptied, sorted by name.
-    var emptying: [(key: NodeName, value: Emptying)] {
-        self.steps.sorted { $0.key < $1.key }.compactMap { name, step in
-            if case .emptying(let emptying) = step { (name, emptying) } else { nil }
-        }
-    }
-
     mutating func drain(_ name: NodeName) { self.steps[name] = .draining(taintedMillis: nil) }
-
-    mutating func empty(_ name: NodeName, _ emptying: Emptying) { self.steps[name] = .emptying(emptying) }
-
-    mutating func replace(_ name: NodeName, _ replacement: Replacement) { self.steps[name] = .replaced(replacement) }
-
-    func isReplaced(_ name: NodeName) -> Bool { if case .replaced? = self.steps[name] { true } else { false } }
 
     mutating func cancel(_ name: NodeName) { self.steps[name] = .cancelled }
 
@@ -73,18 +49,6 @@ struct ScaleDowns: Sendable {
 
     mutating func noteUse(of name: NodeName) { self.idleSince[name] = nil }
 
-    /// Resumes the scale-down that an earlier process began, from the node's taint.
-    mutating func resume(_ node: NodeState, _ configuration: ControlLoopConfiguration, _ now: Instant) {
-        if let taint = node.replacementTaint {
-            let end = configuration.instant(at: WallTime(seconds: Int64(UInt32(clamping: taint.interruption?.0 ?? 0))))
-            self.replace(node.name, Replacement(end: min(max(end, now - Replacement.millis), now + Replacement.millis)))
-        } else if node.taints.contains(.emptying) {
-            self.empty(node.name, Emptying(isRemembered: true))
-        } else {
-            self.drain(node.name)
-        }
-    }
-
     /// Cancels the scale-down of an empty node.
     mutating func keep(_ name: NodeName) -> [Command] {
         guard case .draining? = self.steps[name] else { return [] }
@@ -99,13 +63,11 @@ struct ScaleDowns: Sendable {
         return [.delete(machine, token: token)]
     }
 
-    /// Continues the scale-downs that move no pods, and ends those of machines that Berth no longer has.
+    /// Continues the scale-downs, and ends those of machines that Berth no longer has.
     mutating func step(_ writes: TaintWrites, _ view: ClusterView) -> [Command] {
         var commands: [Command] = []
         for (name, step) in self.steps.sorted(by: { $0.key < $1.key }) {
-            let phase = view.nodes[name].flatMap { node in
-                view.claim(of: node)?.machines.first { $0.id == node.machine }?.phase
-            }
+            let phase = view.nodes[name].flatMap(view.phase)
             guard let node = view.nodes[name], phase == .joined else {
                 self.steps[name] = phase != .leaving && view.nodes[name]?.replacementTaint != nil ? .cancelled : nil
                 continue
@@ -127,15 +89,10 @@ struct ScaleDowns: Sendable {
         return commands
     }
 
-    /// When `step` or `Moves.step` has work to do.
+    /// When `step` has work to do.
     func nextStep(_ configuration: ControlLoopConfiguration, _ now: Instant) -> Instant? {
-        self.steps.values.flatMap { step -> [Instant?] in
-            switch step {
-            case .draining(let tainted): [tainted.map { $0 + configuration.settleMillis }]
-            case .emptying(let emptying): emptying.deadlines(configuration)
-            case .replaced(let replacement): replacement.deadlines(configuration)
-            case .cancelled: []
-            }
-        }.compactMap(\.self).earliest(after: now)
+        self.steps.values.compactMap { step -> Instant? in
+            if case .draining(let tainted?) = step { tainted + configuration.settleMillis } else { nil }
+        }.earliest(after: now)
     }
 }

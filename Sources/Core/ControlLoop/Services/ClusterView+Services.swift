@@ -57,7 +57,7 @@ extension ClusterView {
             guard let node = pod.node, !pod.isTerminating, self.nodes[node]?.isDown == false, !going.contains(pod.key),
                 !self.isTaken(node)
             else { return false }
-            return self.decisions.evictions[pod.key] == nil || self.turns.pods.contains(pod.key)
+            return self.decisions.evictions[pod.key] == nil || self.disruptions.waitingPods.contains(pod.key)
                 || staying.contains(pod.key)
         }
         func isWhole(_ pods: [PodState]) -> Bool {
@@ -77,7 +77,8 @@ extension ClusterView {
             $0.pods[0].key < $1.pods[0].key
         }
         return ImpliedBudget(
-            replicaCount: max(all.count, wantedCount, self.turns.replicaCount(of: service)), presentCount: all.count,
+            replicaCount: max(all.count, wantedCount, self.disruptions.services.replicaCount(of: service)),
+            presentCount: all.count,
             readyCount: ready.count - loadingCount, loadingCount: loadingCount, readyPods: first?.pods.map(\.key) ?? [])
     }
 
@@ -97,7 +98,9 @@ extension ClusterView {
         return ledger.budgetsAllow(others)
             && replicas.allSatisfy { replica, pods in
                 let isNew = self.decisions.evictions[pods[0].key] == nil
-                guard !(isNew && self.turns.isWaiting(replica.service)), ledger.budgetsAllow(pods) else { return false }
+                guard !(isNew && self.disruptions.hasQueue(of: replica.service, by: self.now)),
+                    ledger.budgetsAllow(pods)
+                else { return false }
                 let budget =
                     budgets[replica.service] ?? self.impliedBudget(of: replica.service, staying: own, going: going)
                 budgets[replica.service] = budget
@@ -133,21 +136,18 @@ extension ClusterView {
 
     /// The ready replicas without consent whose services have no ready replica left after this take-back.
     ///
-    /// - Parameters:
-    ///   - leaving: All evictions in progress, with this one.
-    ///   - staying: Pods whose eviction is not counted.
-    func lastReplicas(
-        takenBackBy eviction: Eviction, besides leaving: Eviction, staying: Set<PodKey> = []
-    ) -> Set<PodKey> {
+    /// - Parameter staying: Pods whose eviction is not counted.
+    func lastReplicas(takenBackBy eviction: Eviction, staying: Set<PodKey>) -> Set<PodKey> {
         let taken = eviction.compactMap { key, reason -> PodState? in
             guard case .aboveGuarantee = reason, let pod = self.pods[key]?.state else { return nil }
             return self.mustKeepService(of: pod, reason) ? pod : nil
         }
         var last: Set<PodKey> = []
         for case (let service?, let pods) in Dictionary(grouping: taken, by: \.replica?.service)
-        where self.impliedBudget(of: service, staying: staying, going: Set(leaving.keys).subtracting(staying))
-            .readyCount == 0
-        {
+        where self.impliedBudget(
+            of: service, staying: staying, going: Set(self.decisions.evictions.keys).subtracting(staying)
+        )
+        .readyCount == 0 {
             last.formUnion(pods.map(\.key))
         }
         return last
@@ -166,18 +166,10 @@ extension ClusterView {
     }
 
     /// Whether the pod is a ready replica that is moved, or taken back without its consent.
-    private func mustKeepService(of pod: PodState, _ reason: EvictionReason) -> Bool {
+    func mustKeepService(of pod: PodState, _ reason: EvictionReason) -> Bool {
         guard pod.replica?.isReady == true else { return false }
         guard case .aboveGuarantee(let holder) = reason else { return reason.needsNotice }
         // A higher priority could preempt the replica at once.
         return !pod.stopCost.hasConsent && self.pods[holder]?.state.priority ?? .min <= pod.priority
-    }
-
-    /// Whether a replica on the node waits for its turn, or has had it and is expected to be gone soon.
-    func movesReplicas(off node: NodeName) -> Bool {
-        self.cluster.pods(on: node).contains {
-            $0.replica != nil && self.decisions.evictions[$0.state.key] != nil
-                && !self.isTerminationOverdue($0.state.key, self.now)
-        }
     }
 }

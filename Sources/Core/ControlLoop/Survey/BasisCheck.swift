@@ -29,7 +29,7 @@ struct BasisCheck {
         case .buy(let purchase, _):
             self.mayBuy && !self.blocked.contains(NodeOffering.ID(pool: purchase.pool, key: purchase.offering))
         case .buyReplacement(_, let offering, _): self.mayBuy && !self.blocked.contains(offering)
-        case .drain(let node, _), .beginEmptying(let node): self.mayGiveUp(node, view)
+        case .drain(let node, _): self.mayGiveUp(node, view)
         case .move(let move): move.nodes.allSatisfy { self.mayGiveUp($0, view) }
         case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelMove,
             .postponeNotices, .answer, .moveGang, .evict, .cleanUp:

@@ -10,8 +10,6 @@ struct CapacitySurvey: Sendable {
         var grounds: Grounds
         /// The pods that the proposal is meant to help. It stays useful while some of them still wait.
         var served: [PodKey: PodFacts] = [:]
-        /// The pods on the nodes to which the proposal moves others.
-        var neighbours: Set<String> = []
 
         typealias PodFacts = (facts: Grounds.Pod, state: PodState)
     }
@@ -20,7 +18,7 @@ struct CapacitySurvey: Sendable {
     struct Memory: Sendable {
         var templates: PoolTemplates
         var purchasing: Purchasing
-        var moves: Moves
+        var methods: MoveMethods
         var recovery: GangRecovery
         var startTimeouts: StartTimeouts
         var placeholders: Placeholders

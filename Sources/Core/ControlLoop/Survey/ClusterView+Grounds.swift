@@ -8,18 +8,12 @@ extension ClusterView {
         for pod in proposal.servedPods.compactMap({ self.pods[$0] }) {
             step.served[pod.state.key] = (self.facts(of: pod), pod.state)
         }
-        if case .move(let move) = proposal { step.neighbours = Set(self.neighbours(of: move).map(\.uid)) }
         return step
     }
 
     /// The step's proposal as far as it still holds; nil if it is stale. A purchase for single pods shrinks with them.
     func revised(_ step: CapacitySurvey.Step) -> Proposal? {
         guard self.grounds(of: step.proposal) == step.grounds else { return nil }
-        if case .move(let move) = step.proposal {
-            let neighbours = self.neighbours(of: move)
-            let isAsPlanned = neighbours.allSatisfy { step.neighbours.contains($0.uid) }
-            return isAsPlanned || self.fits(move, beside: neighbours) ? step.proposal : nil
-        }
         let waiting = step.served.filter { self.pods[$0.key].map(self.facts) == $0.value.facts }
         guard waiting.count < step.served.count else { return step.proposal }
         guard !waiting.isEmpty else { return nil }
@@ -37,7 +31,7 @@ extension ClusterView {
                 grounds.groups[gang] = self.groups[gang]
                 grounds.answers[gang] = self.interrupted.answers[gang]
             }
-        case .buyReplacement(let node, _, _), .beginEmptying(let node): self.addWithPods(node, to: &grounds)
+        case .buyReplacement(let node, _, _): self.addWithPods(node, to: &grounds)
         case .drain(let node, let unused):
             self.addWithPods(node, to: &grounds)
             grounds.rules = unused.map { self.nodes[$0] != nil && !self.isInUse($0) }
@@ -105,59 +99,6 @@ extension ClusterView {
             for pod in self.cluster.members(of: group) { grounds.pods[pod.state.key] = self.facts(of: pod) }
         }
     }
-
-    // MARK: Moves
-
-    /// The pods that stay on the nodes to which others move.
-    private func neighbours(of move: Move) -> [ObservedPod] {
-        let moved = Set(move.places.map(\.pod))
-        return Set(move.places.map(\.node)).flatMap(self.pods(on:)).filter { !moved.contains($0.state.key) }
-    }
-
-    /// Whether the moved pods still fit on their planned nodes. Only these nodes are examined.
-    private func fits(_ move: Move, beside neighbours: [ObservedPod]) -> Bool {
-        let successors: [(pod: PodState, node: NodeName)] = move.places.compactMap { place in
-            guard var state = self.pods[place.pod]?.state else { return nil }
-            state.startAgain()
-            return (state, place.node)
-        }
-        return successors.count == move.places.count && self.fits(successors, beside: neighbours)
-    }
-
-    /// Whether successors of these pods fit on the node, with the devices of their claims.
-    ///
-    /// Their rules about other pods are ignored.
-    func fits(successorsOf pods: [PodState], on node: NodeName, beside neighbours: [ObservedPod]) -> Bool {
-        let successors: [(pod: PodState, node: NodeName)] = pods.map { pod in
-            var restarted: PodState = pod
-            restarted.startAgain()
-            var alone: PodState = PodDemand(restarted).podAlone
-            (alone.key, alone.labels) = (pod.key, pod.labels)
-            return (alone, node)
-        }
-        return self.fits(successors, beside: neighbours)
-    }
-
-    private func fits(_ arrivals: [(pod: PodState, node: NodeName)], beside neighbours: [ObservedPod]) -> Bool {
-        var states = neighbours.map { pod in
-            var state = pod.state
-            if let node = self.place(of: pod) { state.schedulingPhase = .bound(node) }
-            if let assignment = self.decisions.assignment(of: state.key) { state.holdDevices(of: assignment) }
-            return state
-        }
-        states += arrivals.map(\.pod)
-        for index in states.indices { states[index].group = nil }
-        let nodes = Set(arrivals.map(\.node)).compactMap { self.nodes[$0] }
-        let snapshot = ClusterSnapshot(nodes: nodes, pods: states, topology: self.topology)
-        var solver = SolverState(snapshot)
-        for arrival in arrivals {
-            guard let pod = snapshot.podIndex(of: arrival.pod.key), let node = snapshot.nodeIndex(of: arrival.node),
-                let place = solver.fit(pod, on: node)
-            else { return false }
-            solver.assume(pod, place)
-        }
-        return true
-    }
 }
 
 extension Proposal {
@@ -166,7 +107,7 @@ extension Proposal {
         switch self {
         case .buy(let purchase, _): purchase.pods
         case .confirmLaunch(_, let pods), .evict(_, _, let pods): pods
-        case .buyReplacement, .dropLaunch, .retryUnusableOfferings, .noteIdle, .drain, .keep, .beginEmptying,
+        case .buyReplacement, .dropLaunch, .retryUnusableOfferings, .noteIdle, .drain, .keep,
             .cancelMove, .move, .postponeNotices, .answer, .moveGang, .cleanUp:
             []
         }

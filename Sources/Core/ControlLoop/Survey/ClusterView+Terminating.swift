@@ -35,11 +35,10 @@ extension ClusterView {
         }
     }
 
-    /// Pods that consolidation has evicted and that still exist, unless their termination is overdue.
+    /// The leaving pods on nodes that are being emptied, unless their termination is overdue.
     var movedPods: Set<PodKey> {
-        let evicted = self.scaleDowns.emptying.reduce(into: Set<String>()) { $0.formUnion($1.value.evicted) }
-        guard !evicted.isEmpty else { return [] }
-        let pods = self.pods.values.filter { evicted.contains($0.uid) }.map(\.state.key)
-        return Set(pods.filter { !self.isTerminationOverdue($0, self.now) })
+        let leaving: [ObservedPod] = self.disruptions.nodes(with: .emptying).flatMap(self.workPods).filter(
+            self.isLeaving)
+        return Set(leaving.map(\.state.key).filter { !self.isTerminationOverdue($0, self.now) })
     }
 }

@@ -38,7 +38,7 @@ extension ControlLoop {
             partialGangs: self.partialGangs)
         self.published = analysis.published(
             self.recovery.addingStuckPods(plan, analysis.snapshot, view), cycle: self.cycleCount, capacity,
-            moves: self.moves.forGangs.inProgress, view)
+            moves: self.disruptions.rooms.map(\.move), view)
         if exchange(&self.holds.spares, with: analysis.spares) != analysis.spares { self.outbox.requestCycle() }
         let hasProbation: Bool = self.health.hasProbation
         if self.precautions.adopt(analysis.precautions, after: analysis.outcome.plan, hasProbation: hasProbation) {
@@ -66,10 +66,10 @@ extension ControlLoop {
         let hasSamePools = self.templates.declared == basis.pools
         if hasSamePools { self.templates.adoptLessons(of: memory.templates) }
         let check: BasisCheck = BasisCheck(basis, hasSamePools: hasSamePools, self.view, now)
-        self.moves.forGangs.endDelay(of: memory.searchedGangs)
-        self.moves.forGangs.turns = memory.moves.forGangs.turns
+        self.methods.forGangs.endDelay(of: memory.searchedGangs)
+        self.methods.forGangs.turns = memory.methods.forGangs.turns
         if !memory.searchedGangs.isEmpty { self.outbox.requestCycle() }
-        if self.moves.forGangs.turns.leftCount > 0 { self.requestAnalysis() }
+        if self.methods.forGangs.turns.leftCount > 0 { self.requestAnalysis() }
         var isStale = false
         for step in survey.steps {
             var proposal: Proposal? = check.revised(step, self.view)
@@ -86,8 +86,8 @@ extension ControlLoop {
         }
         self.taintWrites.isHiddenByNode = decision.isHiddenByNode
         self.purchasing = memory.purchasing
-        self.moves.replacements = memory.moves.replacements
-        self.moves.emptying.adopt(memory.moves.emptying, isStale: isStale)
+        self.methods.replacements = memory.methods.replacements
+        self.methods.emptying.adopt(memory.methods.emptying, isStale: isStale)
         self.recovery.adopt(memory.recovery)
         self.startTimeouts.adopt(memory.startTimeouts)
         if self.placeholders.adopt(memory.placeholders) { self.outbox.requestCycle() }
@@ -118,11 +118,8 @@ extension ControlLoop {
         case .noteIdle(let idle): self.scaleDowns.noteIdle(idle, self.view)
         case .drain(let node, _): self.scaleDowns.drain(node)
         case .keep(let node): self.keep(node)
-        case .beginEmptying(let node): self.scaleDowns.empty(node, Emptying())
-        case .cancelMove(let node): self.perform(self.moves.cancel(on: node, &self.scaleDowns, self.view))
-        case .move(let move):
-            self.outbox.record(move)
-            self.perform(self.moves.begin(move, &self.holds, &self.scaleDowns, self.view))
+        case .cancelMove(let node): self.take(self.disruptions.callOff(freeing: node, self.view))
+        case .move(let move): self.begin { [Disruption(move, $0)] }
         case .postponeNotices: self.perform(self.interruptions.postpone(self.view))
         case .answer(let answers): self.perform(self.interruptions.answer(answers, self.view))
         case .moveGang(let gang): self.perform(self.interruptions.move(gang, self.view))

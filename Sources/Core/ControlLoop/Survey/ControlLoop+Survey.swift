@@ -35,19 +35,19 @@ extension ControlLoop {
         guard self.isLeader else {
             var decision = self.previewPurchases(plan, snapshot, now)
             if self.configuration.isDryRun {
-                var moves: MovesForGangs = self.moves.forGangs
+                var moves: MovesForGangs = self.methods.forGangs
                 decision.gangMove = moves.survey(
                     plan, snapshot, on: self.compiled, bought: decision, isNews: true, view)
             }
             return CapacitySurvey(decision: decision)
         }
-        var searchedGangs = self.moves.forGangs.delayedGangs(now)
+        var searchedGangs = self.methods.forGangs.delayedGangs(now)
         var draft = Draft(loop: self)
         draft.loop.lastMillis = now
         var decision = CapacityDecision()
         do throws(RefusedPlan) {
             decision = try draft.survey(plan, snapshot, isNews: isNews)
-            if let move = draft.loop.moves.forGangs.survey(
+            if let move = draft.loop.methods.forGangs.survey(
                 plan, snapshot, on: self.compiled, bought: decision, isNews: isNews, draft.view)
             {
                 let places = move.steps.map { Assignment(pod: $0.pod, node: $0.to) }
@@ -57,18 +57,18 @@ extension ControlLoop {
         } catch {
             decision.violations = error.violations
             // Turns that are left would request one analysis after another.
-            draft.loop.moves.forGangs.turns = SearchTurns()
+            draft.loop.methods.forGangs.turns = SearchTurns()
         }
         draft.add(draft.loop.cleanups.survey(plan, after: decision.purchases, draft.view))
         draft.surveyPlaceholders(plan, snapshot, after: decision)
         draft.loop.purchasing.scheduleSurvey(draft.view)
-        draft.loop.moves.emptying.scheduleSurvey(draft.view)
+        draft.loop.methods.emptying.scheduleSurvey(draft.view)
         let basis = CapacitySurvey.Basis(
             pools: self.templates.declared, budgets: self.budgets, tokens: Set(self.launches.byToken.keys),
             tokenCount: self.launches.tokenCount, blocked: self.launches.backoff.blocked(atSeconds: now.seconds),
             leeways: draft.steps.contains(where: \.proposal.givesUpNode) ? view.leeways : [:])
         let memory = CapacitySurvey.Memory(
-            templates: draft.loop.templates, purchasing: draft.loop.purchasing, moves: draft.loop.moves,
+            templates: draft.loop.templates, purchasing: draft.loop.purchasing, methods: draft.loop.methods,
             recovery: draft.loop.recovery,
             startTimeouts: draft.loop.startTimeouts, placeholders: draft.loop.placeholders,
             searchedGangs: searchedGangs)
@@ -123,10 +123,8 @@ private struct Draft {
         self.add([.answer(self.view.interruptionAnswers)])
         self.loop.templates.learn(from: self.view.seenNodes(snapshot))
         self.loop.templates.learn(from: self.loop.launches.market)
-        let anchors = self.loop.isPaused ? [] : AnchorMoves.replicas(self.view)
-        let anchorPods = Set(anchors.joined().map(\.key))
-        let drains = DrainMoves(self.view)
-        let outlook = try Outlook(plan, snapshot, movingOffSpot: anchorPods, drains: drains, self.view)
+        let leaving: LeavingWork = LeavingWork(self.view)
+        let outlook = try Outlook(plan, snapshot, leaving: leaving, self.view)
         self.loop.recovery.noteGangsOnTheirWay(outlook, self.view)
 
         // 3. Keep the launches and nodes that are needed, and give up the idle ones.
@@ -146,7 +144,7 @@ private struct Draft {
             decision.isHiddenByNode = self.view.hidingFromKarpenter(held: promised, outlook)
             return decision
         }
-        self.add(DrainMoves.scaleDowns(self.view))
+        self.add(LeavingWork.scaleDowns(self.view))
         self.add(try idle.drain(snapshot, sparing: fallbacks, self.view))
 
         // 4. Buy for pending pods, then for the pools' minimums, then spares.
@@ -155,14 +153,14 @@ private struct Draft {
             self.add([.retryUnusableOfferings])
             let found = try self.loop.purchasing.buyForPods(outlook, (plan, snapshot), self.view)
             self.add(found.proposals)
-            self.add(DrainMoves.scaleDowns(for: found.purchases.unserved, self.view))
+            self.add(LeavingWork.scaleDowns(for: found.purchases.unserved, self.view))
             purchases = found.purchases
         }
         let isDecided = outlook.demand.isEmpty || purchases != nil
         let kept = self.loop.purchasing.fillUp(minimums, keepsWarm: isDecided, self.view)
         self.add(kept)
         // Spares must not use up a limit that keeps pods waiting.
-        let moving: Set<PodKey> = anchorPods.union(drains.pods)
+        let moving: Set<PodKey> = leaving.anchors.union(leaving.drained)
         let isLimited =
             purchases?.unserved.contains {
                 $0.isHeldByLimit && !moving.contains($0.pod)
@@ -174,20 +172,20 @@ private struct Draft {
         // 5. Move pods off expiring and drained nodes, anchors off spot, and other pods off under-used nodes and to
         // cheaper ones.
         self.add(ExpiryTurns.survey(outlook, self.view))
-        let drained: [Move] = try drains.moves(outlook, plan, snapshot, self.view)
-        self.add(drained.map(Proposal.move))
-        self.add(AnchorMoves.survey(anchors.filter { drains.pods.isDisjoint(with: $0.map(\.key)) }, outlook, self.view))
+        let moves: [Move] = try leaving.moves(outlook, plan, snapshot, self.view)
+        self.add(moves.map(Proposal.move))
         let reserved = outlook.nodesForRunningPods(self.view).union(promised).union(
-            drained.flatMap(\.places).map(\.node))
+            moves.flatMap(\.places).map(\.node))
         let isBuying = purchases?.purchases.isEmpty == false
-        self.add(try self.loop.moves.emptying.survey(plan, snapshot, besides: reserved, isBuying: isBuying, self.view))
         self.add(
-            try self.loop.moves.replacements.survey(
+            try self.loop.methods.emptying.survey(plan, snapshot, besides: reserved, isBuying: isBuying, self.view))
+        self.add(
+            try self.loop.methods.replacements.survey(
                 plan, snapshot, besides: reserved, isNews: isNews, self.view))
 
         var decision = outlook.decision(purchases, self.view)
-        decision.podsWithoutDestination = drains.pods.subtracting(drained.flatMap(\.pods))
-        decision.keptNodes = self.loop.moves.emptying.keptNodes(self.view)
+        decision.podsWithoutDestination = leaving.drained.subtracting(moves.flatMap(\.pods))
+        decision.keptNodes = self.loop.methods.emptying.keptNodes(self.view)
         decision.unownedEmptyNodes = self.view.unownedEmptyNodes
         decision.isHiddenByNode = self.view.hidingFromKarpenter(held: promised, outlook)
         return decision

@@ -16,26 +16,18 @@ struct FutureCluster {
     /// - Parameters:
     ///   - opensEmptying: Whether nodes that are being emptied may be used.
     ///   - gang: A gang that is assumed to move as a whole.
-    ///   - anchors: See `AnchorMoves`.
     init(
         _ view: ClusterView, _ plan: Plan, _ snapshot: ClusterSnapshot, opensEmptying: Bool = false,
-        moving gang: PodGroupKey? = nil, movingOffSpot anchors: Set<PodKey> = [], drains: DrainMoves = DrainMoves()
+        moving gang: PodGroupKey? = nil, leaving: LeavingWork = LeavingWork()
     ) {
         var nodes = Dictionary(snapshot.nodes.map { ($0.name, $0) }) { $1 }
         let taken = Set(view.interrupted.notices.keys)
         let staying = view.podsThatOutlastLaunches
         for name in taken { nodes[name] = nil }
-        for (name, step) in view.scaleDowns.steps {
-            let isOpen =
-                switch step {
-                // The node is usable: if a pod needs it, the scale-down is cancelled and the taint is removed.
-                case .draining, .cancelled: true
-                case .emptying: opensEmptying
-                case .replaced: false
-                }
-            if isOpen { nodes[name]?.taints.removeAll { $0.key == Taint.scaleDown.key } }
-        }
-        for name in view.nodesAwaitingRemoval { nodes[name]?.taints.removeAll { $0.key == Taint.scaleDown.key } }
+        // These nodes are usable: if a pod needs one, its scale-down is cancelled and the taint is removed.
+        let open: Set<NodeName> = view.nodesAwaitingRemoval.union(view.scaleDowns.steps.keys).union(
+            opensEmptying ? view.disruptions.nodes(with: .emptying) : [])
+        for name in open { nodes[name]?.taints.removeAll { $0.key == Taint.scaleDown.key } }
         // Pods that consolidation evicted will be gone in the future cluster, so their capacity is free for their
         // replacements.
         let moved = view.movedPods
@@ -73,7 +65,7 @@ struct FutureCluster {
             !moved.contains($0.key) && !($0.node == nil && view.pods[$0.key].map(view.isLeftToAutoscaler) ?? false)
                 && !($0.node == nil && view.placeholders.covers($0, view))
         }
-        let drained: Set<PodKey> = drains.pods
+        let (anchors, drained): (Set<PodKey>, Set<PodKey>) = (leaving.anchors, leaving.drained)
         let offSpot: Set<PodKey> = drained.isEmpty ? anchors : anchors.union(view.podsLeavingSpot(among: snapshot.pods))
         let moves: Set<PodKey> = anchors.union(drained)
         Self.closeKeptPlaces(among: &pods, to: moves)
@@ -82,7 +74,7 @@ struct FutureCluster {
             var successor: PodState
             (present, successor) = pods[index].moving
             if offSpot.contains(successor.key) { successor.constraints.avoidsSpot = true }
-            pods[index] = drained.contains(successor.key) ? successor.avoiding(drains.passing) : successor
+            pods[index] = drained.contains(successor.key) ? successor.avoiding(leaving.passing) : successor
             pods.append(present)
         }
         (trial.nodes, trial.pods) = (Array(nodes.values), Self.holding(nodes, for: pods, view))

@@ -12,14 +12,13 @@ struct Outlook {
     ///
     /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
     init(
-        _ present: Plan, _ snapshot: ClusterSnapshot, movingOffSpot anchors: Set<PodKey> = [],
-        drains: DrainMoves = DrainMoves(), _ view: ClusterView
+        _ present: Plan, _ snapshot: ClusterSnapshot, leaving: LeavingWork = LeavingWork(), _ view: ClusterView
     ) throws(RefusedPlan) {
-        var future = FutureCluster(view, present, snapshot, movingOffSpot: anchors, drains: drains)
+        var future = FutureCluster(view, present, snapshot, leaving: leaving)
         var plan = future.snapshot.pods.contains { $0.node == nil } ? try future.trial.plan() : Plan()
-        if !plan.pending.isEmpty, !view.scaleDowns.emptying.isEmpty {
+        if !plan.pending.isEmpty, !view.disruptions.nodes(with: .emptying).isEmpty {
             let open = FutureCluster(
-                view, present, snapshot, opensEmptying: true, movingOffSpot: anchors, drains: drains)
+                view, present, snapshot, opensEmptying: true, leaving: leaving)
             let better = try open.trial.plan()
             if better.pending.count < plan.pending.count { (future, plan) = (open, better) }
         }

@@ -28,8 +28,6 @@ enum Proposal: Sendable {
     case drain(NodeName, unused: [NodeName])
     /// Cancels the scale-down of an empty node.
     case keep(NodeName)
-    /// Closes a node, so that its pods can be moved.
-    case beginEmptying(NodeName)
     /// Opens a node again whose pods were to be moved.
     case cancelMove(NodeName)
     case move(Move)
@@ -59,7 +57,7 @@ enum Proposal: Sendable {
 extension Proposal {
     var givesUpNode: Bool {
         switch self {
-        case .drain, .beginEmptying: true
+        case .drain: true
         case .move(let move): !move.nodes.isEmpty
         case .buy, .buyReplacement, .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep,
             .cancelMove, .postponeNotices, .answer, .moveGang, .evict, .cleanUp:

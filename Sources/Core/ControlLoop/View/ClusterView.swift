@@ -13,7 +13,7 @@ final class ClusterView: PodLocations, Sendable {
     let scaleDowns: ScaleDowns
     let history: WorkHistory
     let deadNodes: DeadNodes
-    let turns: ServiceTurns
+    let disruptions: Disruptions
     let pinned: PinnedPods
     /// See `PartialGangs.reported`.
     let brokenGangs: [PodGroupKey: Instant]
@@ -25,13 +25,13 @@ final class ClusterView: PodLocations, Sendable {
 
     init(of loop: borrowing ControlLoop, at now: Instant) {
         self.now = now
-        self.history = loop.moves.history
+        self.history = loop.history
         self.configuration = loop.configuration
         self.cluster = loop.cluster
         self.decisions = loop.decisions
         self.scaleDowns = loop.scaleDowns
         self.deadNodes = loop.deadNodes
-        self.turns = loop.turns
+        self.disruptions = loop.disruptions
         self.pinned = loop.pinned
         self.brokenGangs = loop.partialGangs.reported
         self.pausedControllers = loop.pausedControllers
@@ -70,6 +70,7 @@ final class ClusterView: PodLocations, Sendable {
     func closedNodes() -> Set<NodeName> {
         var names = Set(self.interrupted.notices.keys)
         names.formUnion(self.scaleDowns.closedNodes)
+        names.formUnion(self.disruptions.numberByNode.keys)
         for launch in self.launches.busy {
             names.formUnion(launch.claim.machines(.leaving).compactMap { self.cluster.nodeByMachine[$0] })
         }
@@ -96,6 +97,11 @@ final class ClusterView: PodLocations, Sendable {
     /// The claim that contains the node's machine; nil if Berth does not own the machine.
     func claim(of node: NodeState) -> LaunchClaim? {
         node.machine.flatMap(self.launches.token).flatMap { self.launches[$0]?.claim }
+    }
+
+    /// Nil if Berth does not own the node's machine.
+    func phase(ofMachineOf node: NodeState) -> LaunchClaim.Machine.Phase? {
+        self.claim(of: node)?.machines.first { $0.id == node.machine }?.phase
     }
 
     /// The nodes whose machines are in a launch claim. Other nodes in a cloud have machines too, but Berth does not

@@ -13,7 +13,6 @@ extension ControlLoop: PodLocations {
     var poolView: PoolView { PoolView(cluster: self.cluster, templates: self.templates, now: self.now) }
 
     var interrupted: InterruptedNodes { self.interruptions.nodes }
-    var turns: ServiceTurns { self.evictions.turns }
     var pinned: PinnedPods { self.recovery.pinned }
     var pausedControllers: Set<ControllerKey> { self.health.refusals.pausedControllers }
     var partialGangs: PartialGangs { self.recovery.partialGangs }

@@ -28,13 +28,8 @@ enum NodeFate: Hashable, Sendable {
 extension ClusterView {
     func fate(of name: NodeName) -> NodeFate {
         if let notice = self.interrupted.notices[name] { return .taken(notice) }
-        return switch self.scaleDowns[name] {
-        case nil: .stays
-        case .cancelled: .opening
-        case .draining: .closing
-        case .emptying: .emptying
-        case .replaced: .replacing
-        }
+        if let disruption = self.disruptions.freeing(name) { return disruption.fateOfNodes }
+        return self.scaleDowns[name].map { $0 == .cancelled ? .opening : .closing } ?? .stays
     }
 
     func isTaken(_ name: NodeName) -> Bool { self.fate(of: name).isTaken }

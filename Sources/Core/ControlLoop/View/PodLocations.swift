@@ -7,7 +7,7 @@ protocol PodLocations {
     var cluster: ObservedState { get }
     var decisions: PodDecisions { get }
     var deadNodes: DeadNodes { get }
-    var turns: ServiceTurns { get }
+    var disruptions: Disruptions { get }
     var pinned: PinnedPods { get }
     /// See `RefusalMemory.pausedControllers`.
     var pausedControllers: Set<ControllerKey> { get }

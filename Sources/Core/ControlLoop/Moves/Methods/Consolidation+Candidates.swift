@@ -30,14 +30,14 @@ extension Consolidation {
             let hasBudget: Bool = pool.disruptionLimit(for: .underutilized, atSeconds: view.wallSeconds) != nil
             counts[pool.name] = hasBudget ? .max : (pool.nodeCount + 9) / 10
         }
-        for (name, _) in view.scaleDowns.emptying {
+        for name in view.disruptions.nodes(with: .emptying) {
             if let pool = view.nodes[name].flatMap(view.claim)?.pool { counts[pool]? -= 1 }
         }
         return counts
     }
 
     /// Most expensive first, then those with the fewest pods, then by name.
-    func inOrder(_ nodes: [NodeName], _ view: ClusterView) -> [NodeName] {
+    private func inOrder(_ nodes: [NodeName], _ view: ClusterView) -> [NodeName] {
         nodes.map { name -> (Int64, Int, NodeName) in
             let price: Int64 = view.nodes[name].flatMap(view.claim).map(view.price) ?? 0
             return (-price, self.state.occupancy[name]?.pods.count ?? 0, name)

@@ -2,12 +2,7 @@ import CapacityPlanner
 import SchedulingCycle
 import SchedulingModel
 
-/// Finds under-used nodes whose pods fit elsewhere. Several are emptied side by side, each in these steps:
-/// 1. Berth taints the node, and waits until no binding to the node can still be in progress.
-/// 2. It plans the cluster without the node. The plan must place all pods of the node and all members of their gangs.
-/// 3. It evicts these pods together.
-/// 4. It scales the node down once the replacement pods have other nodes, or after a timeout. If the replacement pods
-///    fit nowhere else, the node is used again.
+/// Finds under-used nodes whose pods, and all members of their gangs, fit elsewhere. Several are emptied side by side.
 ///
 /// Small pods without accelerators need no other node if Karpenter or cluster-autoscaler will buy one for them. Only the
 /// leader has this state.
@@ -19,8 +14,7 @@ struct Consolidation: Sendable {
     /// A survey ends after so many trials that fail, or so many that pass. Each costs a plan of the whole cluster.
     private static let trialLimits: (failed: Int, passed: Int) = (4, 16)
 
-    /// Chooses nodes to empty, or moves the pods of those chosen earlier. Both happen only while no launch is in
-    /// progress, and no eviction for another reason.
+    /// Chooses nodes to empty, while no launch is in progress and no eviction for another reason.
     ///
     /// - Parameters:
     ///   - reserved: Nodes that pods of interrupted nodes will need. They are not emptied, and no pod is moved there.
@@ -30,28 +24,8 @@ struct Consolidation: Sendable {
     ) throws(RefusedPlan) -> [Proposal] {
         self.noteOccupancy(view)
         self.state.lookAgain(atMillis: nil)
-        let chosen: [(key: NodeName, value: Emptying)] = view.scaleDowns.emptying.filter { $1.evictedMillis == nil }
         let isCalm: Bool = !isBuying && Self.isCalm(view) && plan.preemptions.isEmpty
-        // Nothing keeps the places of the chosen nodes' pods until their moves begin.
-        guard !chosen.isEmpty else { return isCalm ? try self.choose(plan, snapshot, besides: reserved, view) : [] }
-        let due: [NodeName] = self.inOrder(chosen.filter(\.value.isDue).map(\.key), view)
-        guard isCalm, !due.isEmpty else { return due.map(Proposal.cancelMove) }
-        // The first move lets its workloads rest, which would cancel the later ones. So wait for their taints.
-        if due.count < chosen.count, let first = chosen.compactMap(\.value.taintedMillis).min(),
-            case let end = first + 3 * view.configuration.settleMillis, view.now < end
-        {
-            self.state.lookAgain(atMillis: end)
-            return []
-        }
-        var trials: MoveTrials = MoveTrials(plan, snapshot, closing: reserved, view)
-        var proposals: [Proposal] = []
-        for name in due {
-            let move: Move? = reserved.contains(name) ? nil : try trials.addMove(off: name)
-            proposals.append(move.map(Proposal.move) ?? .cancelMove(name))
-        }
-        // The next nodes need not wait until these are empty.
-        self.state.lookAgain(atMillis: view.now + view.configuration.settleMillis)
-        return proposals
+        return isCalm ? try self.choose(plan, snapshot, besides: reserved, view) : []
     }
 
     /// Sets `nextSurvey`. Called at the end of a survey.
@@ -124,7 +98,7 @@ struct Consolidation: Sendable {
                 failures += 1
                 continue
             }
-            proposals.append(.beginEmptying(node.name))
+            proposals.append(.move(move))
             allowances[node.pool]? -= 1
             // A gang leaves its other nodes too, which would look like the failure of their own moves.
             taken.formUnion(move.places.map(\.node) + view.stayingPods(move.pods).compactMap(\.node))

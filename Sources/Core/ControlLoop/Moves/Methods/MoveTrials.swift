@@ -32,27 +32,15 @@ struct MoveTrials {
     /// - Returns: The move; nil if the pods must stay.
     mutating func addMove(off name: NodeName) throws(RefusedPlan) -> Move? {
         guard let node = self.view.nodes[name], let claim = self.view.claim(of: node) else { return nil }
-        let before: (ConsolidationPlanner.Limits, [NodePool]) = (self.limits, self.pools)
-        // A closed node already counts as being scaled down. The trial must not count its removal twice.
-        if self.view.fate(of: name) != .stays { self.count(1, in: claim.pool) }
-        guard let move = try self.move(off: self.view.owned(node, by: claim)) else {
-            (self.limits, self.pools) = before
-            return nil
-        }
-        self.count(-1, in: claim.pool)
+        guard let move = try self.move(off: self.view.owned(node, by: claim)) else { return nil }
+        self.limits.nodeBudgets[claim.pool]? -= 1
+        for index in self.pools.indices where self.pools[index].name == claim.pool { self.pools[index].nodeCount -= 1 }
         self.candidates.add([name])
         self.limits.protectedPods.formUnion(move.pods)
         self.trial.move(Set(move.places.map(\.pod)))
         self.trial.start(move.places)
         self.trial.remove([name])
         return move
-    }
-
-    private mutating func count(_ nodeCount: Int, in pool: String) {
-        self.limits.nodeBudgets[pool]? += nodeCount
-        for index in self.pools.indices where self.pools[index].name == pool {
-            self.pools[index].nodeCount += nodeCount
-        }
     }
 
     private mutating func move(off node: ConsolidationPlanner.OwnedNode) throws(RefusedPlan) -> Move? {

@@ -92,7 +92,7 @@ struct Replacements: Sendable {
                 if let pool = view.nodes[name].flatMap(view.claim)?.pool { leaving[pool, default: 0] += 1 }
             }
         }
-        expectMove(off: busy.union(view.scaleDowns.steps.keys.filter(view.scaleDowns.isReplaced)).sorted())
+        expectMove(off: busy.union(view.disruptions.nodes(with: .replacing)).sorted())
         let drifted: [(name: NodeName, due: Instant)] = view.driftedNodes
         // The end of an obstacle, such as a replica that gets ready, may start no cycle.
         if !drifted.isEmpty { self.look(at: view.now + Self.driftMillis) }

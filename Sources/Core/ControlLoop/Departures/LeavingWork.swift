@@ -1,7 +1,9 @@
 import SchedulingCycle
 import SchedulingModel
 
-/// Moves the work that resumes or serves off drained nodes, and off drifted nodes that Berth has not bought.
+/// Moves the work that must leave its nodes:
+/// - work that resumes or serves, off drained nodes and off drifted nodes that Berth has not bought;
+/// - one replica off spot, if its service has no anchor and no new replica that could become it. Its successor is the anchor.
 ///
 /// 1. The pods that need another node wait for one in the `FutureCluster`, so Berth buys one if none has the capacity.
 /// 2. Once the nodes for a whole gang are ready, Berth holds them and evicts all members after their notice. Those on
@@ -9,29 +11,57 @@ import SchedulingModel
 /// 3. Replicas go in turns.
 ///
 /// It has no state. Keep it only for one survey.
-struct DrainMoves {
+struct LeavingWork {
     /// A gang, or a single pod.
     private struct Unit {
+        let purpose: MovePurpose
         let pods: [PodState]
         /// Those on `passing` nodes, and on nodes that would not take their successors.
         let leaving: [PodKey]
     }
 
     private var units: [Unit] = []
+    /// The pods that need a node off spot.
+    private(set) var anchors: Set<PodKey> = []
     /// See `ClusterView.passingNodes`.
     private(set) var passing: [NodeName] = []
 
     /// The most gangs for which one survey tries a new placement. Each costs a plan of the whole cluster.
     private static let trialLimit: Int = 4
 
-    /// The pods that need another node.
-    var pods: Set<PodKey> { Set(self.units.flatMap(\.leaving)) }
+    /// The pods that need a node in place of a vacated one.
+    var drained: Set<PodKey> { Set(self.units.filter { $0.purpose == .drain }.flatMap(\.leaving)) }
 
     init() {}
 
     /// Finds the work that may move now.
     init(_ view: ClusterView) {
-        guard !view.isPaused, !view.isBlind, case let nodes = view.vacatedNodes, !nodes.isEmpty else { return }
+        guard !view.isPaused, !view.isBlind else { return }
+        self.addWork(on: view.vacatedNodes, view)
+        self.addAnchors(view)
+    }
+
+    private mutating func addAnchors(_ view: ClusterView) {
+        guard let anchors = Anchors(view) else { return }
+        func mayLeave(_ pod: PodState) -> Bool {
+            guard let node = pod.node.flatMap({ view.nodes[$0] }), view.claim(of: node) != nil else { return false }
+            return view.fate(of: node.name) == .stays && view.obstacle(onNodesOf: [pod]) == nil
+        }
+        let (candidates, drained): (MoveCandidates, Set<PodKey>) = (MoveCandidates(view), self.drained)
+        for service in view.cluster.services.sorted() where view.disruptions.services.replicaCount(of: service) == 0 {
+            guard case let revisions = anchors.candidates(of: service), revisions.count == 1,
+                revisions[0][0].standing == .onSpot,
+                revisions[0].count > 1, let pods = revisions[0].first(where: { $0.pods.allSatisfy(mayLeave) })?.pods,
+                candidates.obstacle(to: pods, for: .offSpot) == nil
+            else { continue }
+            let keys: [PodKey] = pods.map(\.key)
+            self.anchors.formUnion(keys)
+            if drained.isDisjoint(with: keys) { self.units.append(Unit(purpose: .offSpot, pods: pods, leaving: keys)) }
+        }
+    }
+
+    private mutating func addWork(on nodes: [NodeState], _ view: ClusterView) {
+        guard !nodes.isEmpty else { return }
         self.passing = view.passingNodes
         let passing: Set<NodeName> = Set(self.passing)
         var candidates: MoveCandidates = MoveCandidates(view)
@@ -45,7 +75,7 @@ struct DrainMoves {
             let leaving: [PodState] = pods.filter {
                 $0.node.map { passing.contains($0) || view.nodes[$0]?.isClosed == true } == true
             }
-            self.units.append(Unit(pods: pods, leaving: leaving.map(\.key)))
+            self.units.append(Unit(purpose: .drain, pods: pods, leaving: leaving.map(\.key)))
         }
     }
 
@@ -84,7 +114,7 @@ struct DrainMoves {
                 ready[pod.key] ?? pod.node.map { Assignment(pod: pod.key, node: $0) }
             }
             // The replicas of a service get their turns together.
-            if let service = unit.pods[0].replica?.service {
+            if unit.purpose == .drain, let service = unit.pods[0].replica?.service {
                 if let index = indexByService[service] {
                     places = moves[index].places + places
                     moves[index] = Move(purpose: .drain, places: places)
@@ -92,7 +122,7 @@ struct DrainMoves {
                 }
                 indexByService[service] = moves.count
             }
-            moves.append(Move(purpose: .drain, places: places))
+            moves.append(Move(purpose: unit.purpose, places: places))
         }
         return moves.isEmpty ? try self.newPlacement(outlook, plan, snapshot, view).map { [$0] } ?? [] : moves
     }
