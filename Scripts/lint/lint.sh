@@ -31,6 +31,7 @@ if [ ${#formatted[@]} -gt 0 ]; then
 fi
 
 Scripts/lint/lint_imports.py || fail "imports; docs/architecture.md has the rules"
+Scripts/lint/lint_loop.py || fail "the order of the control loop's folders; docs/architecture.md has it"
 Scripts/lint/lint_links.py || fail "links and paths of the manual"
 Scripts/release/version.py >/dev/null || fail "copies of the version"
 Scripts/generate/made_up_week.py --check || fail "generated examples"

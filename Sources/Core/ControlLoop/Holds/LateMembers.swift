@@ -115,14 +115,6 @@ struct LateMembers: Sendable {
     }
 }
 
-/// A gang whose controller has not created the other members, so that their capacity is no longer kept.
-package struct LapsedHold: Hashable, Sendable {
-    package let leader: PodTarget
-    package let gang: PodGroupKey
-    package let missingCount: Int
-    package let waitedSeconds: Int64
-}
-
 extension ObservedPod {
     /// A member that its controller creates after the leader has a node. It has no UID yet.
     package init(lateMember state: PodState) {

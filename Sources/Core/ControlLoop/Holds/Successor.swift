@@ -73,3 +73,25 @@ extension ClusterView {
         return end > self.now ? end : nil
     }
 }
+
+extension HoldMemory.Successor {
+    mutating func take(_ successor: Successor, _ policy: QueuePolicy) {
+        let pod: PodState = successor.pod
+        self.ownerUID = successor.owner
+        if self.standIn.cause == .moved, pod.node != nil { (self.movedPod, self.oldNode) = (pod.key.name, pod.node) }
+        (self.priority, self.mayPreempt) = (pod.priority, pod.mayPreempt)
+        (self.requests, self.deviceRequests) = (pod.requests, pod.deviceRequests)
+        self.owner = policy.ownerLabel.flatMap { pod.labels[$0] }
+    }
+
+    /// A pod with this demand. It tolerates every taint, because the real pod's constraints have chosen the node already.
+    func pod(_ policy: QueuePolicy) -> PodState {
+        var pod = PodState(
+            key: PodKey(namespace: self.standIn.workload.namespace, name: self.movedPod ?? ""), priority: self.priority,
+            requests: self.requests, deviceRequests: self.deviceRequests, mayPreempt: self.mayPreempt)
+        if let node = self.oldNode { pod.schedulingPhase = .bound(node) }
+        pod.constraints.tolerations = [Toleration(key: nil, match: .exists, effect: nil)]
+        if let label = policy.ownerLabel { pod.labels[label] = self.owner }
+        return pod
+    }
+}

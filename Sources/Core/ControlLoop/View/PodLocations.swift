@@ -82,4 +82,14 @@ extension PodLocations {
         self.cluster.terminations.since[key].map { now - $0 >= self.configuration.leavingMillis } ?? false
     }
 
+
+    func gang(of key: PodKey) -> PodGroupKey? { self.pods[key].flatMap { self.gangs.gang(of: $0.state) } }
+
+    /// The pods that exist.
+    func states(of keys: some Sequence<PodKey>) -> [PodState] { keys.compactMap { self.pods[$0]?.state } }
+
+    /// The pods that exist and are not leaving.
+    func stayingPods(_ keys: some Sequence<PodKey>) -> [PodState] {
+        keys.compactMap { self.pods[$0] }.filter { !self.isLeaving($0) }.map(\.state)
+    }
 }

@@ -1,0 +1,83 @@
+import CapacityPlanner
+import SchedulingModel
+
+/// The waiting pods that Berth places on no spot node, because `SpotRule` would buy other machines for them.
+struct SpotAvoidance: Sendable {
+    private(set) var pods: Set<PodKey> = []
+    /// Pods for which the pools can buy nothing else after all. They take free spot capacity instead of waiting.
+    private(set) var excused: Set<PodKey>
+    /// The replicas with devices that have no node, and those of them that are anchors.
+    private var replicas: Set<PodKey> = []
+    private var anchors: Set<PodKey> = []
+    /// The pools for which `pods` was decided.
+    private var pools: [NodePool] = []
+
+    init(excusing excused: Set<PodKey>) { self.excused = excused }
+
+    var isEmpty: Bool { self.pools.isEmpty }
+
+    /// Decides again for these pods and their gangs, or for all pods if the pools have changed.
+    ///
+    /// - Returns: The pods for which the answer has changed.
+    mutating func review(_ changed: Set<PodKey>, _ view: ClusterView) -> [PodKey] {
+        let hasSamePools = exchange(&self.pools, with: view.templates.declared) == view.templates.declared
+        var (gangs, flipped) = (Set<PodGroupKey>(), [PodKey]())
+        lazy var rule = view.spotRule
+        let pods = hasSamePools ? changed.compactMap { view.pods[$0] } : Array(view.pods.values)
+        for pod in pods + self.reviewAnchors(after: pods, view) {
+            let gang = view.gangs.gang(of: pod.state)
+            guard pod.state.node == nil, gang.map({ gangs.insert($0).inserted }) ?? true else { continue }
+            let members = gang.map(view.stayingMembers) ?? [pod]
+            var states = members.map(\.state).sorted { $0.key < $1.key }
+            for index in states.indices { view.history.apply(to: &states[index]) }
+            // A pod without accelerators may be the driver whose loss fails a job that has some.
+            let mayBeDriver = gang == nil && pod.state.stopCost.ownCause == .noRetries
+            let avoidsSpot = (mayBeDriver || states.contains(where: \.usesDevices)) && rule.avoidsSpot(states)
+            let loners = states.filter { $0.stopCost.peerLoss == .goesOn }
+            let lonersAvoidSpot = avoidsSpot && rule.avoidsSpot(loners)
+            for member in members {
+                let isAtRisk = member.state.stopCost.peerLoss == .goesOn ? lonersAvoidSpot : avoidsSpot
+                let key = member.state.key
+                let isForeign: Bool = view.configuration.isForeign(member)
+                let avoids = (isAtRisk || self.anchors.contains(key)) && !isForeign && !self.excused.contains(key)
+                if avoids ? self.pods.insert(key).inserted : self.pods.remove(key) != nil { flipped.append(key) }
+            }
+        }
+        return flipped
+    }
+
+    /// - Returns: The waiting pods that have become anchors, or no longer are.
+    private mutating func reviewAnchors(after changed: [ObservedPod], _ view: ClusterView) -> [ObservedPod] {
+        for pod in changed.map(\.state) where pod.usesDevices && pod.replica != nil {
+            if pod.node == nil { self.replicas.insert(pod.key) } else { self.replicas.remove(pod.key) }
+        }
+        let before = exchange(&self.anchors, with: [])
+        if !self.replicas.isEmpty, let anchors = Anchors(view) {
+            let services = Set(self.replicas.compactMap { view.pods[$0]?.replica?.service })
+            let waiting = services.flatMap(anchors.candidates).compactMap(\.first).filter { $0.standing == .waiting }
+            self.anchors = Set(waiting.flatMap(\.pods).map(\.key))
+        }
+        return self.anchors.symmetricDifference(before).compactMap { view.pods[$0] }
+    }
+
+    /// Excuses the pods that no purchase serves. A job waits if its machines are only sold out for now, and an anchor does not.
+    /// Nor does an anchor wait whose claim is allocated already, because no new node can serve it.
+    ///
+    /// - Returns: These pods.
+    mutating func excuse(_ unserved: [UnservedPod], among pending: [PendingPod]) -> [PodKey] {
+        let tied: Set<PodKey> = self.anchors.intersection(
+            pending.lazy.filter { $0.reason == .claimAllocatedElsewhere }.map(\.pod))
+        let keys = unserved.filter {
+            self.pods.contains($0.pod) && ($0.reason != .notForLackOfNodes || tied.contains($0.pod))
+                && ($0.reason != .offeringsExhausted || !$0.fullPools.isEmpty || self.anchors.contains($0.pod))
+        }.map(\.pod)
+        self.excused.formUnion(keys)
+        return keys
+    }
+
+    mutating func forget(_ pod: PodKey) {
+        self.pods.remove(pod)
+        self.excused.remove(pod)
+        self.replicas.remove(pod)
+    }
+}
