@@ -89,15 +89,12 @@ struct HeldCapacityTests {
         var (preemptions, configuration) = (Preemptions(), ControlLoopConfiguration())
         configuration.preemptionMillis = 10
         configuration.preemptionLimit = 3
-        let preemption: Preemption = Preemption(
-            group: nil, reservations: [Assignment(pod: Self.pod, node: NodeName("a"))],
-            disruptions: [Disruption(kind: .pod, pods: [PodKey(namespace: "ml", name: "victim")], priority: 0)])
-        _ = preemptions.begin([preemption], isBlind: false, configuration, 0)
+        preemptions.pause([Self.pod], configuration, 0)
         #expect(preemptions.pauseEnds == [10])
-        _ = preemptions.begin([preemption], isBlind: false, configuration, 10)
+        preemptions.pause([Self.pod], configuration, 10)
         #expect(preemptions.pauseEnds == [30])
         #expect(preemptions.isPaused(Self.pod, 29) && !preemptions.isPaused(Self.pod, 30))
-        _ = preemptions.begin([preemption], isBlind: false, configuration, 30)
+        preemptions.pause([Self.pod], configuration, 30)
         #expect(preemptions.hasGivenUp(Self.pod))
         #expect(preemptions.pauseEnds.isEmpty)
     }

@@ -21,11 +21,10 @@ struct ScaleDownStateTests {
     @Test("a cancelled scale-down allows new pods once the taint is seen to be removed")
     func cancelled() {
         var state = ScaleDowns()
-        state.empty(Self.node, Emptying())
+        state.drain(Self.node)
         #expect(state.closedNodes == [Self.node])
-        #expect(state.emptying.map(\.key) == [Self.node])
         state.cancel(Self.node)
-        #expect(state.closedNodes.isEmpty && state.emptying.isEmpty)
+        #expect(state.closedNodes.isEmpty)
         #expect(state[Self.node] == .cancelled)
         state.finish(Self.node)
         #expect(state[Self.node] == nil)

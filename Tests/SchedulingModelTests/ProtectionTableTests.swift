@@ -25,24 +25,21 @@ struct ProtectionTableTests {
         return others.count <= 2 ? "all but " + others.joined(separator: " and ") : held.joined(separator: ", ")
     }
 
-    @Test("the manual lists the protections for each cause of evictions")
-    func protections() throws {
-        let names: [String] = [
-            "do not disrupt", "not preemptible", "minimum run", "no successor", "work ends", "local data", "deadline",
-            "retries", "budget", "implied budget",
+    @Test("the manual lists the evictions that each protection prevents")
+    func table() throws {
+        let causes = [
+            "reclaim", "repair", "retirement", "preemption", "backfill", "take-back", "move", "restart", "lost node",
+            "hopeless gang", "advice",
         ]
-        let expected: [String] = EvictionCause.allCases.map { cause in
-            self.text(names) { (protection: Protection) in cause.respects.contains(protection) }
+        let moves = ["emptying", "cheaper node", "for a gang", "off spot", "drift", "drain"]
+        let protections = Protection.allCases.map { protection in
+            self.text(causes) { (cause: EvictionCause) in cause.respects.contains(protection) }
         }
-        #expect(try self.lastCells(ofTable: "cause") == expected)
-    }
-
-    @Test("the manual lists the moves that each obstacle prevents")
-    func obstacles() throws {
-        let names: [String] = ["emptying", "cheaper node", "for a gang", "off spot", "drift", "drain"]
-        let expected: [String] = MoveObstacle.Kind.allCases.map { obstacle in
-            self.text(names) { (purpose: MovePurpose) in purpose.respects.contains(obstacle) }
+        let obstacles = MoveObstacle.Kind.allCases.map { obstacle in
+            self.text(moves) { (purpose: MovePurpose) in purpose.respects.contains(obstacle) }
         }
-        #expect(try self.lastCells(ofTable: "obstacle") == expected)
+        #expect(
+            try self.lastCells(ofTable: "protection") == protections
+                + obstacles.map { $0 == "all" ? "move" : "move: \($0)" })
     }
 }
