@@ -134,8 +134,8 @@ struct BackToSpotTests {
         #expect(world.briefs.contains { $0.hasPrefix("taint s1") })
     }
 
-    @Test("a new process finishes the move from the claims and the taints", arguments: [[0, 1], [1]])
-    func restart(ranks: [Int]) {
+    @Test("a new process opens the nodes of a move, and begins it again on the nodes that were bought")
+    func restart() {
         var new = LaunchClaim(
             token: "t-new", pool: "gpus", offering: CapacityWorld.spot, count: 2, sinceMillis: 999_990_000,
             phase: .launched,
@@ -145,14 +145,17 @@ struct BackToSpotTests {
         var world = CapacityWorld(
             nodes: ["m1", "m2"].map { CapacityWorld.node($0, taints: [taint]) }
                 + ["s1", "s2"].map { CapacityWorld.node($0) },
-            pods: ranks.map { Self.member($0) }, groups: [Self.gang], claims: [Self.claim, new],
+            pods: [0, 1].map { Self.member($0) }, groups: [Self.gang], claims: [Self.claim, new],
             machines: [Self.claim, new].flatMap { claim in
                 claim.machines.map { .init(id: $0.id, offering: claim.offering, token: claim.token) }
             })
-        // The pods may not have had their notice yet.
+        #expect(world.briefs == ["m1", "m2"].map { "untaint \($0) berth.dev/interruption" })
+        for action in exchange(&world.asked, with: []) { world.answer(action, .succeeded) }
+        world.apply(["m1", "m2"].map { .nodeChanged(CapacityWorld.node($0)) })
+        world.pass(1000)
         world.pass(90_000)
-        #expect(Moves.evicted(world) == ranks.map { "g-\($0) off m\($0 + 1)" })
-        #expect(!world.briefs.contains { $0.contains("launching") || $0.hasPrefix("taint m2") })
+        #expect(Moves.evicted(world) == ["g-0 off m1", "g-1 off m2"])
+        #expect(!world.briefs.contains { $0.contains("launching") })
     }
 
     @Test("pods that are no gang share their budget, so only one of them gets a new node", arguments: [1, 2])

@@ -193,13 +193,12 @@ struct ConsolidationMemoryTests {
         #expect(!world.briefs.contains { $0.contains("t-1") })
     }
 
-    @Test("an emptied node is reserved for the replacements of its pods, even after a restart")
+    @Test("an emptied node is opened for the replacement of its pod, even after a restart")
     func emptiedNode() {
         var world = Self.restarted(
             [Self.claim("m1", CapacityWorld.spot), Self.claim("m2", CapacityWorld.spot)],
             pods: [Moves.pod("b", 8, on: "m2")], taints: [Moves.emptying])
-        world.pass(5000)
-        world.pass(60_000)
+        world.pass(1000)
         #expect(world.briefs.isEmpty)
         // There was capacity for the pod when the move began, but there is none now.
         world.apply(.podChanged(Moves.pod("a", on: nil, uid: "a2", version: 9)))
@@ -244,12 +243,12 @@ struct ConsolidationMemoryTests {
 struct EmptyingRestartTests {
     private static func leaving(_ world: CapacityWorld) -> Bool { world.briefs.contains { $0.contains("m1 leaving") } }
 
-    @Test("an emptied node is removed two minutes after the restart, without any other event")
+    @Test("an emptied node is removed once its taint has settled, without any other event")
     func empty() {
         var world = CapacityWorld.bought(1, pods: [], taints: [.emptying])
-        while let next = world.loop.nextDeadlineMillis, next < 120_000 { world.pass(next - world.now) }
+        while let next = world.loop.nextDeadlineMillis, next < 5000 { world.pass(next - world.now) }
         #expect(!Self.leaving(world))
-        world.pass(120_000 - world.now)
+        world.pass(5000 - world.now)
         #expect(Self.leaving(world))
     }
 
@@ -260,10 +259,8 @@ struct EmptyingRestartTests {
         var world = CapacityWorld.bought(1, pods: [pod], taints: [.emptying])
         world.pass(5000)
         world.pass(25_000)
-        world.apply(.podRemoved(pod.state.key, uid: "a"))
-        world.pass(119_999)
         #expect(!Self.leaving(world) && !world.briefs.contains { $0.hasPrefix("untaint") })
-        world.pass(1)
+        world.apply(.podRemoved(pod.state.key, uid: "a"))
         #expect(Self.leaving(world))
     }
 }

@@ -291,19 +291,12 @@ struct ConsolidationTests {
         #expect(world.briefs.isEmpty)
     }
 
-    @Test("after a restart, a move continues once it is found to be valid again")
+    @Test("after a restart, a node that was being emptied is opened if it still has running work")
     func restart() {
-        var world = CapacityWorld.bought(
-            2, pods: [Self.pod("a", on: "m1"), Self.pod("b", 4, on: "m2")], taints: [Self.emptying])
+        var world = CapacityWorld.bought(2, pods: [Self.pod("a", on: "m1"), Self.pod("b", 4, on: "m2")], taints: [Self.emptying])
         world.pass(5000)
-        world.pass(0)
-        #expect(Self.evicted(world) == ["a off m1"])
-        var full = CapacityWorld.bought(
-            2, pods: [Self.pod("a", on: "m1"), Self.pod("b", 8, on: "m2")], taints: [Self.emptying])
-        full.pass(5000)
-        full.pass(0)
-        #expect(Self.evicted(full).isEmpty)
-        #expect(full.briefs == ["untaint m1 berth.dev/giving-back"])
+        #expect(Self.evicted(world).isEmpty)
+        #expect(world.briefs == ["untaint m1 berth.dev/giving-back"])
     }
 
     @Test(

@@ -66,8 +66,12 @@ struct EvictionStepTests {
             ],
             groups: [Self.gang], pool: CapacityWorld.pool(maxNodes: 0), configuration: Self.configuration)
         for name in ["first", "second"] { world.apply(.podChanged(Moves.pod(name, 8, on: nil) { $0.priority = 1 })) }
-        #expect(world.answerEvictions(["g-2": .rejected("webhook")]).contains("try g-2"))
-        #expect(world.answerEvictions().isEmpty)
+        var calls: Set<String> = []
+        for _ in 0..<30 {
+            calls.formUnion(world.answerEvictions(["g-2": .rejected("webhook")]))
+            world.pass(10_000)
+        }
+        #expect(calls.filter { $0.hasPrefix("evict") } == ["evict g-2"])
     }
 
     @Test("a call that is refused after another member has gone is repeated")

@@ -65,9 +65,13 @@ struct FailureModeTests {
         let pods = [Self.pod("a-0", group: "a", bound: "n1"), Self.pod("a-1", group: "a")]
         var (loop, _) = Self.leader(nodes: [.gpu("n1", count: 8)], pods: pods, gangs: ["a": 2])
         #expect(loop.drive(.tick, atMillis: 60_000).evicted.isEmpty)
+        #expect(loop.drive(.tick, atMillis: 120_000).evicted.isEmpty)
+        #expect(loop.published?.idleHolders.map(\.stall.cause) == [.lacksMembers])
+        // The report is news, so the gang is looked at once more.
+        #expect(loop.drive(.tick, atMillis: 180_000).evicted.isEmpty)
         #expect(loop.nextDeadlineMillis == nil)
-        _ = loop.drive(.podChanged(Self.pod("b")), atMillis: 100_000)
-        #expect(loop.drive(.tick, atMillis: 160_000).evicted == ["a-0"])
+        _ = loop.drive(.podChanged(Self.pod("b")), atMillis: 200_000)
+        #expect(loop.drive(.tick, atMillis: 260_000).evicted == ["a-0"])
     }
 
     @Test("a gang that was complete is not evicted because its size was increased")

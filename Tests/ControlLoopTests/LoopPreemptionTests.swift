@@ -179,13 +179,13 @@ struct LoopPreemptionTests {
         #expect(!loop.drive(.tick, atMillis: 1100).briefs.contains("evict g-2"))
     }
 
-    @Test("if a whole gang is evicted, a member that was to be evicted for one pod is evicted for another")
+    @Test("a preemptor waits for the call about a member of its victims' gang, and takes that member too if it stays")
     func goesWithItsGang() {
         let gang = (0...2).map { Self.pod("g-\($0)", count: 2, bound: "n1", group: "g") }
         let pods = [Self.pod("keeper", count: 2, priority: 9, bound: "n1"), Self.pod("small", count: 2, priority: 2)]
         var (loop, actions) = Self.leader(gang + pods, gangs: ["g": 2])
         actions += loop.drive(.podChanged(Self.pod("large", count: 4, priority: 1)), atMillis: 1)
-        #expect(actions.briefs.filter { $0.hasPrefix("evict") }.sorted() == ["evict g-0", "evict g-1", "evict g-2"])
+        #expect(actions.briefs.filter { $0.hasPrefix("evict") } == ["evict g-2"])
         for action in actions { _ = loop.drive(.finished(action.id, .unavailable), atMillis: 5) }
         _ = loop.drive(.podRemoved(PodKey(namespace: "ml", name: "small"), uid: "small"), atMillis: 6)
         var again = loop.drive(.tick, atMillis: 5000)

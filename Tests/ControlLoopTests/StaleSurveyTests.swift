@@ -147,14 +147,16 @@ struct StaleSurveyTests {
             ([.nodeRemoved(NodeName("m2"))], []),
         ])
     func move(events: [Event], evicted: [String]) throws {
-        var test = SurveyWorld(bought: 2, [pod("a", 2, on: "m1"), pod("b", 4, on: "m2")])
-        test.act(on: try test.survey())
-        test.act(on: try test.survey(after: 600_000))
-        #expect(test.tainted == ["m1"])
-        test.world.apply(.nodeChanged(CapacityWorld.node("m1", taints: [.emptying])))
-        test.act(on: try test.survey(after: 5000), after: events)
-        #expect(test.evicted == evicted)
-        #expect(test.asksAgain == evicted.isEmpty)
+        // The change comes during the survey, or while the node is being closed.
+        for isEarly in [true, false] {
+            var test = SurveyWorld(bought: 2, [pod("a", 2, on: "m1"), pod("b", 4, on: "m2")])
+            test.act(on: try test.survey())
+            test.act(on: try test.survey(after: 600_000), after: isEarly ? events : [])
+            #expect(test.tainted == (isEarly && evicted.isEmpty ? [] : ["m1"]))
+            test.world.apply([.nodeChanged(CapacityWorld.node("m1", taints: [.emptying]))] + (isEarly ? [] : events))
+            test.world.pass(5000)
+            #expect(test.evicted == evicted)
+        }
     }
 
     // MARK: Capacity that is held without use

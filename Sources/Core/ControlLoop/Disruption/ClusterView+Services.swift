@@ -62,7 +62,7 @@ extension ClusterView {
         }
         func isWhole(_ pods: [PodState]) -> Bool {
             guard let gang = self.gangs.gang(of: pods[0]) else { return true }
-            return self.state(of: gang, keeping: Set(pods.map(\.key))) == .whole
+            return GangState(self.gangs.groups(of: gang), running: pods.compactMap(\.group), coming: []) == .whole
         }
         // Only a ReplicaSet creates a successor while the old pod is still terminating.
         let overlaps = service.name.hasPrefix("Deployment/") || service.name.hasPrefix("ReplicaSet/")

@@ -6,7 +6,7 @@ import SchedulingModel
 extension Disruption {
     /// Whether these waves may take their next stage. Committed pods need only pass the protections.
     func isValid(_ due: [Wave], _ holds: Holds, _ view: ClusterView) -> Bool {
-        guard !view.isBlind, due.allSatisfy({ Self.passesProtections($0, view) }) else { return false }
+        guard !view.isBlind, Self.passProtections(due, view) else { return false }
         let next: Eviction = Eviction(due.flatMap(\.pods)) { $1 }
         guard self.committed(among: next, view).count < next.count else { return true }
         var open: Eviction = next.merging(self.waves.filter { !$0.isCalled }.flatMap(\.pods)) { $1 }
@@ -26,10 +26,14 @@ extension Disruption {
             && self.isSound(holds, view, for: pods) { places[$0.key] } && view.admit(pods, &ledger)
     }
 
-    private static func passesProtections(_ wave: Wave, _ view: ClusterView) -> Bool {
-        var ledger: EvictionLedger = view.ledger(besides: wave.pods)
-        guard wave.stage == .turn else { return view.admit(wave.pods, &ledger) }
-        return ledger.allowsLater(view.states(of: wave.pods.keys), for: .move)
+    /// A replica that waits for its turn may yet get its budget.
+    private static func passProtections(_ waves: [Wave], _ view: ClusterView) -> Bool {
+        lazy var shared: EvictionLedger = view.ledger()
+        return waves.allSatisfy { wave in
+            if wave.stage == .turn { return shared.allowsLater(view.states(of: wave.pods.keys), for: .move) }
+            var ledger: EvictionLedger = view.ledger(besides: wave.pods)
+            return view.admit(wave.pods, &ledger)
+        }
     }
 
     // MARK: The purpose
@@ -69,7 +73,7 @@ extension Disruption {
 
     /// The part of the purpose that is checked at every step, because others wait for the answer. It makes no pass over the pods.
     func stillStands(_ holds: Holds, _ view: ClusterView) -> Bool {
-        guard !view.isPaused || self.cause == .reclaimedNode, !self.savesNothing, view.now < self.room?.end ?? .max
+        guard !view.isPaused || self.cause == .reclaimedNode, !self.savesNothing, view.now < self.room?.end ?? self.closingEnd(view.configuration) ?? .max
         else { return false }
         // A service is warned only while the holder has no node, and no higher priority waits for the same victims.
         return self.waves.filter(\.hasWarnedService).allSatisfy { wave in

@@ -95,9 +95,13 @@ struct Disruption: Sendable {
         let (replicas, jobs) = view.replicas(among: pods)
         (self.cause, self.move, self.since) = (.move, move, view.now)
         self.uids = Set(pods.compactMap { view.pods[$0.key]?.uid })
-        self.waves =
-            [Wave(pods: part(jobs), stage: .closing)]
-            + replicas.map { Wave(pods: part($0.pods), stage: .turn, service: $0.replica.service) }
+        // A gang is one wave, also if only some of its members are a replica.
+        var others: [PodGroupKey?: [PodState]] = Dictionary(grouping: jobs, by: view.gangs.gang)
+        let turns: [Wave] = replicas.map { replica, members in
+            let rest: [PodState] = view.gangs.gang(of: members[0]).flatMap { others.removeValue(forKey: $0) } ?? []
+            return Wave(pods: part(members + rest), stage: .turn, service: replica.service)
+        }
+        self.waves = [Wave(pods: part(others.values.flatMap(\.self)), stage: .closing)] + turns
         self.waves.removeAll(where: \.pods.isEmpty)
         self.frees = move.nodes.reduce(into: [:]) { $0[$1] = FreedNode() }
         self.isClosing = move.purpose == .emptying
@@ -127,6 +131,16 @@ struct Disruption: Sendable {
 
     var fateOfNodes: NodeFate { self.move?.purpose == .emptying ? .emptying : .replacing }
 
+    /// When a move is given up whose taints have not settled. Others may be waiting for its pods.
+    func closingEnd(_ configuration: ControlLoopConfiguration) -> Instant? {
+        self.isClosing ? self.since + configuration.settleMillis + configuration.doubtMillis : nil
+    }
+
+    /// Whether this disruption is called off for the other one. No preemptor waits for the hour of a service's warning.
+    func yields(to other: Disruption) -> Bool {
+        self.cause.urgency < other.cause.urgency || other.cause == .preemption && self.waves.contains(where: \.hasWarnedService)
+    }
+
     /// The positions of the waves that can take their next stage.
     func dueWaves(_ view: ClusterView) -> [Int] {
         self.waves.indices.filter { index in
@@ -141,7 +155,7 @@ struct Disruption: Sendable {
     }
 
     func deadlines(_ configuration: ControlLoopConfiguration) -> [Instant] {
-        var times: [Instant?] = [self.room?.end]
+        var times: [Instant?] = [self.room?.end, self.closingEnd(configuration)]
         for wave in self.waves {
             times += wave.checks.values.map(\.deadline)
             if case .notice(let end) = wave.stage { times.append(end) }
@@ -164,15 +178,14 @@ struct Disruption: Sendable {
         return Set(
             self.struck.flatMap { gang -> [PodKey] in
                 guard let own = members[gang] else { return [] }
-                let goesOn: Bool =
-                    view.groups[gang]?.isMinimumDeclared == true && view.state(of: gang, keeping: Set(own)) == .whole
+                let goesOn: Bool = view.groups[gang]?.isEvictedSingly == true || view.state(of: gang, keeping: Set(own)) == .whole
                 return goesOn ? [] : own
             })
     }
 }
 
 extension EvictionCause {
-    /// A disruption ends those of a lower urgency that concern its gangs.
+    /// A disruption calls off those of a lower urgency that concern its gangs.
     var urgency: Int {
         switch self {
         case .reclaimedNode: 4

@@ -3,7 +3,8 @@ import SchedulingModel
 /// The one owner of evictions. Methods only search, and this table decides whether and when the calls are made.
 ///
 /// - A pod, and a gang, is in at most one `Disruption`. A more urgent cause ends that, and any other waits.
-/// - One validation runs before each stage. If it fails, the disruption is called off as a whole.
+/// - One validation runs before each stage. If it fails, the disruption is called off. Only calls and notices in
+///   progress, and committed gangs, outlast that.
 /// - Pods of a node that the cloud takes skip all stages. A blind leader makes no call, and a paused one begins nothing else.
 ///
 /// Only the leader has disruptions. A new one finishes the scale-down of tainted nodes without running work, and opens the others.
@@ -17,6 +18,8 @@ struct Disruptions: Sendable {
         case start(Move)
         case notify(ObservedPod, EvictionReason, by: Instant, stopsService: Bool)
         case call(ObservedPod, EvictionReason)
+        /// Notes that a move for this gang does not begin, so that the search goes on to other gangs.
+        case decline(moveFor: PodGroupKey)
         /// Undoes `assume`.
         case drop(PodKey)
         /// Notes that the eviction is not tried again for a while.
@@ -83,24 +86,27 @@ struct Disruptions: Sendable {
     ) -> (steps: [Step], waiting: Set<Int>) {
         lazy var ledger: EvictionLedger = view.ledger()
         var (steps, waiting): ([Step], Set<Int>) = ([], [])
-        for (position, proposal) in proposals.enumerated() where !proposal.waves.isEmpty {
+        for (position, proposal) in proposals.enumerated() where !proposal.pods.isEmpty {
             let isForced: Bool = proposal.cause == .reclaimedNode
             let rivals: [Int] = self.numbers(inTheWayOf: proposal, view)
             guard rivals.isEmpty || isForced else {
                 var trial: EvictionLedger = ledger
                 waiting.insert(position)
-                guard rivals.allSatisfy({ self.entries[$0]?.cause.urgency ?? .max < proposal.cause.urgency }),
+                guard rivals.allSatisfy({ self.entries[$0]?.yields(to: proposal) == true }),
                     proposal.mayBegin(&trial, holds, view)
                 else { continue }
                 // The proposal took their pods for gone, so it is made again without them.
                 steps += rivals.flatMap { self.callOff($0, atOnce: true, view) }
                 continue
             }
-            guard isForced ? !view.isBlind : proposal.mayBegin(&ledger, holds, view) else { continue }
+            guard isForced ? !view.isBlind : proposal.mayBegin(&ledger, holds, view) else {
+                if let gang = proposal.room?.move.gang { steps.append(.decline(moveFor: gang)) }
+                continue
+            }
             steps += rivals.filter { self.entries[$0]?.cause != .reclaimedNode }.flatMap {
                 self.callOff($0, atOnce: true, view)
             }
-            steps += self.enter(proposal, joining: rivals.first { self.entries[$0] != nil }, view)
+            steps += self.enter(proposal, joining: rivals.first { self.entries[$0]?.isOver == false }, view)
         }
         return (steps, waiting)
     }
@@ -214,6 +220,7 @@ struct Disruptions: Sendable {
         self.roomNumbers.remove(number)
         self.entries[number]?.room = nil
         self.entries[number]?.isCalledOff = true
+        self.entries[number]?.isClosing = false
         return (entry.frees.isEmpty ? [] : [.open(entry)]) + self.drop(staying, from: number) + [.requestCycle]
     }
 

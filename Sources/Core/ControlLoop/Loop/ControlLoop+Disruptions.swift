@@ -76,6 +76,9 @@ extension ControlLoop {
             case .call(let pod, let reason):
                 self.noteEviction(of: pod, reason)
                 self.decisions.evict(pod, because: reason, &self.outbox, self.now)
+            case .decline(let gang):
+                self.methods.forGangs.pause(gang, until: self.now + self.configuration.leavingMillis, self.now)
+                self.outbox.requestCycle()
             case .drop(let key):
                 if self.decisions.evictions[key] != nil { self.decisions.end(on: key) }
                 self.checkpointMarks.evictionDropped(of: key)

@@ -179,6 +179,7 @@ struct GangRecovery: Sendable {
             }
             broken = broken.filter { before[$0] == .broken && self.lacksMembers($0, view) }
         }
+        self.partialGangs.noteRunning(states) { !view.members(of: $0).contains(where: \.isLateMember) }
         self.partialGangs.noteBroken(broken, view.now)
         self.partialGangs.note(broken.filter { self.mayRestart($0, view) }, isNews: isNews, view.now)
         self.partialGangs.noteMinimums(of: snapshot.groups) { states[view.gangs.gang(of: $0)] != .broken }
@@ -197,15 +198,16 @@ struct GangRecovery: Sendable {
     private func mayRestart(_ gang: PodGroupKey, _ view: ClusterView) -> Bool {
         let members: [ObservedPod] = view.members(of: gang)
         guard members.allSatisfy({ $0.state.node == nil || $0.wasPlacedByUs }) else { return false }
-        if view.state(of: gang, placing: Set(members.map(\.state.key))) != .broken { return true }
+        let existing: [PodGroupKey] = members.filter { !$0.state.isTerminating }.compactMap(\.state.group)
+        if GangState(view.gangs.groups(of: gang), running: [], coming: existing) != .broken { return true }
         // A Job may create no successor while a member cannot finish terminating.
         if members.contains(where: {
             $0.state.isTerminating && $0.state.node.flatMap { view.nodes[$0]?.isDown } == true
         }) {
             return true
         }
-        // An unknown owner may be waiting for the remaining members to finish.
-        return view.now >= self.partialGangs.brokenSince[gang, default: view.now] + Owners.patienceMillis
+        // An unknown owner may be waiting for the remaining members to finish, and any owner for a member to terminate.
+        return self.partialGangs.haveRun.contains(gang) && members.allSatisfy { view.graceEnd(of: $0) == nil } && view.now >= self.partialGangs.brokenSince[gang, default: view.now] + Owners.patienceMillis
             && members.contains { view.missingPods(beside: $0) ?? 0 > 0 }
     }
 }

@@ -6,6 +6,8 @@ struct PartialGangs: Sendable {
     private(set) var brokenSince: [PodGroupKey: Instant] = [:]
     /// Those of them that Berth may restart.
     private(set) var holds: [PodGroupKey: IdleWatch] = [:]
+    /// The gangs that have been whole since they last got nodes. Any other may still be starting.
+    private(set) var haveRun: Set<PodGroupKey> = []
     /// Gangs that will be complete once the bought nodes have joined and terminating pods are gone.
     private var onTheirWay: Set<PodGroupKey> = []
     /// The minimums that groups had when their gangs were last complete.
@@ -20,6 +22,11 @@ struct PartialGangs: Sendable {
     /// The part of `brokenSince` for which no node is coming.
     var reported: [PodGroupKey: Instant] {
         self.onTheirWay.isEmpty ? self.brokenSince : self.brokenSince.filter { !self.onTheirWay.contains($0.key) }
+    }
+
+    /// - Parameter hasAllPods: Whether no member of the gang is a stand-in.
+    mutating func noteRunning(_ states: [PodGroupKey: GangState], hasAllPods: (PodGroupKey) -> Bool) {
+        self.haveRun = Set(states.filter { self.haveRun.contains($0) || $1 == .whole && hasAllPods($0) }.keys)
     }
 
     mutating func noteBroken(_ gangs: [PodGroupKey], _ now: Instant) {
@@ -92,7 +99,7 @@ struct PartialGangs: Sendable {
 
     var deadlines: [Instant] {
         // The report needs an analysis after the one that has found the gang.
-        self.holds.values.map(\.lookMillis)
-            + self.brokenSince.values.flatMap { [$0 + self.patienceMillis, $0 + Owners.patienceMillis] }
+        self.holds.values.map(\.lookMillis) + self.brokenSince.values.map { $0 + self.patienceMillis }
+            + self.brokenSince.filter { self.holds[$0.key] == nil }.values.map { $0 + Owners.patienceMillis }
     }
 }
