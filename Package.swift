@@ -373,7 +373,7 @@ let package = Package(
             imports: ["CSV", "CapacityPlanner", "SchedulingModel", "ServingAdvisor", "TestSupport"]),
         tests(
             "SimulationTests",
-            imports: ["CapacityPlanner", "ControlLoop", "SchedulingModel", "Simulation", "TestSupport"]),
+            imports: ["ControlLoop", "SchedulingModel", "Simulation", "TestSupport"]),
         tests(
             "TraceReplayTests",
             imports: ["ControlLoop", "SchedulingCycle", "SchedulingModel", "TestSupport", "TraceReplay"]),

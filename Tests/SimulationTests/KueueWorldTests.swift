@@ -13,13 +13,11 @@ struct KueueWorldTests {
     @Test("every rule holds", arguments: Sample.first(1, of: UInt64(1)...30))
     func holds(seed: UInt64) { #expect(ChaosRun.run(seed: seed, options: Self.options).finding == nil) }
 
-    @Test(
-        "a second purchase for one request, and nodes that are kept for a deleted one, raise the waste", .allSeedsOnly,
-        arguments: [BrokenRule.ignoresPodsOfRequests, .ignoresDeletedRequests])
-    func finds(rule: BrokenRule) {
+    @Test("a second purchase for one request raises the waste", .allSeedsOnly)
+    func secondPurchase() {
         var options = Self.options
         (options.seller, options.chaosMillis) = (.cloud, 10_000)
         (options.deviceClaims, options.hasDaemonSets, options.nodesFallShort) = (false, false, false)
-        #expect(options.rises(breaking: rule, seeds: 1...60).contains("unused machines"))
+        #expect(options.rises(breaking: .ignoresPodsOfRequests, seeds: 1...60).contains("unused machines"))
     }
 }

@@ -6,6 +6,25 @@ import Testing
 
 @Suite("The sums of waste", .longCalculation)
 struct WasteTests {
+    /// `docs/designs/simulation.md` says how to record these figures again.
+    @Test("no sum of the fixed seeds rises by more than 5 %", .allSeedsOnly)
+    func fixedSeeds() {
+        let recorded = Waste(unusedMachineSeconds: 2033 * 60, vainEvictionCount: 579, overdueSeconds: 3719 * 60)
+        let first: UInt64 = 2_701_081_900_000
+        var sum = Waste()
+        for (isCrowded, count) in [(true, 300), (false, 200)] as [(Bool, UInt64)] {
+            var options = ChaosOptions()
+            options.isCrowded = isCrowded
+            for seed in first..<first + count {
+                let outcome: ChaosOutcome = StateChecks.run(enabled: false) {
+                    ChaosRun.run(seed: seed, options: options.inBatch(seed: seed))
+                }
+                sum.add(outcome.waste)
+            }
+        }
+        #expect(sum.rises(over: recorded) == [], "\(sum), against \(recorded)")
+    }
+
     @Test("a sum may rise by 5 %")
     func tolerance() {
         let recorded = Waste(unusedMachineSeconds: 100, vainEvictionCount: 100, overdueSeconds: 100)
@@ -40,6 +59,22 @@ struct WasteTests {
         #expect(world.auditor.meter.waste.vainEvictionCount == (starts ? 0 : 3))
     }
 
+    @Test("a machine that is kept for a request which Kueue has deleted is unused")
+    func deletedRequest() {
+        let sums: [Waste] = [nil, BrokenRule.ignoresDeletedRequests].map { planted in
+            var world = ChaosWorld(calmWith: .cloud, breaking: planted)
+            world.kueue = SimulatedKueue()
+            world.kueue?.jobs[0] = SimulatedKueue.Job()
+            world.add("job")
+            world.wakeKueue(for: 0)
+            while world.cloud.living.isEmpty, world.now < 60_000 { world.pass(seconds: 1) }
+            world.delete(0)
+            world.pass(seconds: 300)
+            return world.auditor.meter.waste
+        }
+        #expect(sums[1].unusedMachineSeconds > 2 * sums[0].unusedMachineSeconds, "\(sums)")
+    }
+
     @Test("a gang that is torn because a policy refuses one eviction holds a machine in vain")
     func tornGang() {
         let sums: [Waste] = [nil, BrokenRule.skipsDryRuns].map { planted in
@@ -67,7 +102,6 @@ extension ChaosOptions {
                 seeds.reduce(into: Waste()) { $0.add(ChaosRun.run(seed: $1, options: options).waste) }
             }
         }
-        print("\(rule): \(sums)")
         return sums[1].rises(over: sums[0])
     }
 }

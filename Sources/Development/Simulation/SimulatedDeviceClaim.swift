@@ -27,8 +27,12 @@ extension ObservedPod {
     /// The name of the pod's ResourceClaim; nil if the pod claims no devices.
     var deviceClaimName: String? { self.state.constraints.deviceClaims.first.map { $0.sharedName ?? self.uid } }
 
+    var claimedCount: Int { self.state.claimedCount }
+}
+
+extension PodState {
     /// The number of devices that the pod claims.
-    var claimedCount: Int { self.state.constraints.deviceClaims.first?.requests.first?.alternatives.first?.count ?? 0 }
+    var claimedCount: Int { self.constraints.deviceClaims.first?.requests.first?.alternatives.first?.count ?? 0 }
 }
 
 extension DeviceInventory {

@@ -3,7 +3,7 @@ import SchedulingModel
 
 /// The pods of one workload that wait for Berth, and the auditor's own count of where they fit.
 ///
-/// The pods of a simulated workload are equal, so counting is exact. It shares no code with the planner.
+/// The pods of a simulated workload are equal, so it is enough to count them. It shares no code with the planner.
 struct WaitingWork {
     /// The first of the waiting pods.
     let pod: PodState
@@ -47,10 +47,10 @@ struct WaitingWork {
             if self.needsOneRack, path.contains(nil) || rack ?? path != path { continue }
             let pods: [SimulatedStore.Pod] = residents[node.name] ?? []
             let claims: Set<String> = Set(pods.compactMap(\.observed.deviceClaimName))
-            let claimedCount: Int = claims.filter { $0 != self.sharedClaim }
+            let takenCount: Int = claims.filter { $0 != self.sharedClaim }
                 .reduce(0) { $0 + (store.deviceClaims[$1]?.devices.count ?? 0) }
             let domain: [String?] = self.sharedClaim != nil ? [node.name.rawValue] : self.needsOneRack ? path : []
-            counts[domain, default: 0] += self.count(on: node, beside: pods.map(\.state), claimedCount: claimedCount)
+            counts[domain, default: 0] += self.count(on: node, beside: pods.map(\.state), takenCount: takenCount)
         }
         return counts.values.contains { $0 >= self.neededCount }
     }
@@ -67,7 +67,7 @@ struct WaitingWork {
             let living: [SimulatedCloud.Instance] = world.cloud.living.filter { $0.pool == pool.name }
             let onDemand: [NodeOffering] = pool.offerings.filter { $0.key.capacityType != .spot }
             for offering in onDemand.isEmpty ? Array(pool.offerings) : onDemand {
-                let each: Int = self.count(on: offering.template, beside: [], claimedCount: 0)
+                let each: Int = self.count(on: offering.template, beside: [], takenCount: 0)
                 guard each >= (self.sharedClaim == nil ? 1 : self.neededCount) else { continue }
                 let new: SimulatedCloud.Instance = SimulatedCloud.Instance(
                     id: MachineID("new"), token: "", pool: pool.name, offering: offering.key, bornMillis: 0)
@@ -81,16 +81,18 @@ struct WaitingWork {
     private var sharedClaim: String? { self.pod.constraints.deviceClaims.first?.sharedName }
 
     /// How many of the needed pods the node takes.
-    private func count(on node: NodeState, beside residents: [PodState], claimedCount: Int) -> Int {
+    private func count(on node: NodeState, beside residents: [PodState], takenCount: Int) -> Int {
         guard self.pod.constraints.selects(node), !node.taints.contains(where: \.isHard), node.closingReport == nil
         else { return 0 }
         var (pods, count): ([PodState], Int) = (residents, 0)
         while count < self.neededCount, node.takes(self.pod, beside: pods) {
-            let wanted: Int = claimedCount + self.pod.deviceCount * (self.sharedClaim == nil ? count + 1 : 1)
-            if self.pod.claimsDevices, wanted > node.claimableDevices?.devices.count ?? 0 { break }
-            // Two members of a gang never share a card.
+            let wanted: Int = takenCount + self.pod.claimedCount * (self.sharedClaim == nil ? count + 1 : 1)
+            if self.pod.claimedCount > 0, wanted > node.claimableDevices?.devices.count(where: \.isAccelerator) ?? 0 {
+                break
+            }
+            // Members of a gang need different cards. The device plugin promises that only while it has idle ones.
             if self.pod.group != nil, self.pod.requests[.sharedGPU] > 0,
-                pods.count(where: { $0.group == self.pod.group }) >= node.devicePools.first?.deviceCount ?? 0
+                pods.count(where: { $0.requests[.sharedGPU] > 0 }) >= node.devicePools.first?.deviceCount ?? 0
             {
                 break
             }
