@@ -32,7 +32,7 @@ struct ConsolidationTests {
 
     /// Passes enough time for the delay before a move, the taint, and the delay after it.
     static func settle(_ world: inout CapacityWorld) {
-        world.pass(600_000)
+        if !world.briefs.contains(where: { $0.hasPrefix("taint") }) { world.pass(600_000) }
         guard let action = world.asked.first(where: { $0.kind.brief.hasPrefix("taint") }) else { return }
         guard case .taint(let name, _, _) = action.kind else { return }
         world.answer(action, .succeeded)
