@@ -55,6 +55,9 @@ extension PlanningCycle {
         var query: GangQuery = self.gangQuery
         if let open { query.nodes = open }
         let start = self.state.checkpoint
+        // A gang that has lost a pod could not use the nodes.
+        if case .group(let top) = unit.subject, case .tooFewMembers = self.state.placeGroup(top, query) { return false }
+        self.state.rollback(to: start)
         let fitting = unit.subject.place(on: &self.state, query)
         let gainsByWaiting = !leaving.isEmpty && (fitting.count < places.count || self.state.isSpread(fitting))
         self.state.rollback(to: start)
