@@ -54,8 +54,8 @@ extension MoveObstacle {
         case .whenEmpty: "its pool scales down empty nodes only (consolidation: whenEmpty)"
         case .poolBudget: "a disruption budget of its pool allows too few nodes to be disrupted"
         case .poolLimit:
-            "Berth buys a new node before it moves work, and a limit of the pool has no room for both nodes; "
-                + "raise that limit by one node"
+            "Berth buys all its new nodes before it moves a workload, and a limit in nodes, GPUs or dollars has no room "
+                + "for them beside the present ones; raise that limit by what the workload's nodes take"
         case .quota:
             "a ResourceQuota of its namespace has no room for its successor, so other pods could take its place"
         case .rest(let end): "its workload has been moved, and rests until \(WaitText.time(end))"

@@ -91,23 +91,24 @@ struct MoveCandidates {
     }
 
     private func podsKeptByLimit() -> [PodKey] {
-        let pools: [NodePool] = self.view.countedPools
-        let full: Set<String?> = Set(
-            pools.filter { pool in pool.headroom <= 0 || pool.offerings.contains { pool.countWithinLimits($0) <= 0 } }
-                .map(\.name))
-        guard !full.isEmpty else { return [] }
+        let pools: [NodePool] = self.view.countedPools.blocking(
+            self.view.launches.backoff.blocked(atSeconds: self.view.now.seconds))
+        // How many nodes of any type each pool may still buy.
+        let rooms: [String: Int] = pools.reduce(into: [:]) {
+            $0[$1.name] = $1.offerings.map($1.countWithinLimits).reduce($1.headroom, min)
+        }
         // The limit counts the nodes that have been bought for a move.
         var seen: Set<NodeName> = Set(
             self.view.launches.all.filter(self.view.awaitsMove).compactMap(\.claim.replaces).flatMap(
                 self.view.nodesRestarting))
         return (self.view.driftedNodes.map(\.name) + self.view.nodesWithCheaperOfferings).flatMap { name -> [PodKey] in
-            guard !seen.contains(name), full.contains(self.view.nodes[name].flatMap(self.view.claim)?.pool) else {
+            guard !seen.contains(name), let pool = self.view.nodes[name].flatMap(self.view.claim)?.pool else {
                 return []
             }
             let nodes: [NodeName] = self.view.nodesRestarting(with: name)
             seen.formUnion(nodes)
-            return self.view.isKeptByLimit(on: name, in: pools)
-                ? nodes.flatMap(self.view.workPods).map(\.state.key) : []
+            guard rooms[pool] ?? .max < nodes.count, self.view.isKeptByLimit(on: name, in: pools) else { return [] }
+            return nodes.flatMap(self.view.workPods).map(\.state.key)
         }
     }
 
