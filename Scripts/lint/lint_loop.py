@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks that each folder of the control loop names only itself and earlier folders. Prints every breach and exits 1 if there is one.
+"""Checks that each folder of the control loop names only itself and earlier folders. Exits 1 on a breach.
 
 It compares names: those of top-level types, and those of the members that extensions add to the view.
 """

@@ -293,7 +293,8 @@ struct ConsolidationTests {
 
     @Test("after a restart, a node that was being emptied is opened if it still has running work")
     func restart() {
-        var world = CapacityWorld.bought(2, pods: [Self.pod("a", on: "m1"), Self.pod("b", 4, on: "m2")], taints: [Self.emptying])
+        var world = CapacityWorld.bought(
+            2, pods: [Self.pod("a", on: "m1"), Self.pod("b", 4, on: "m2")], taints: [Self.emptying])
         world.pass(5000)
         #expect(Self.evicted(world).isEmpty)
         #expect(world.briefs == ["untaint m1 berth.dev/giving-back"])

@@ -73,7 +73,8 @@ extension Disruption {
 
     /// The part of the purpose that is checked at every step, because others wait for the answer. It makes no pass over the pods.
     func stillStands(_ holds: Holds, _ view: ClusterView) -> Bool {
-        guard !view.isPaused || self.cause == .reclaimedNode, !self.savesNothing, view.now < self.room?.end ?? self.closingEnd(view.configuration) ?? .max
+        guard !view.isPaused || self.cause == .reclaimedNode, !self.savesNothing,
+            view.now < self.room?.end ?? self.closingEnd(view.configuration) ?? .max
         else { return false }
         // A service is warned only while the holder has no node, and no higher priority waits for the same victims.
         return self.waves.filter(\.hasWarnedService).allSatisfy { wave in
