@@ -1,8 +1,7 @@
-package import SchedulingModel
+import SchedulingModel
 
 /// Passes proposals to `Disruptions`, and carries out its steps.
 extension ControlLoop {
-    package func cause(of reason: EvictionReason) -> EvictionCause { self.view.cause(of: reason) }
 
     /// - Returns: The positions of the evictions that wait for another disruption.
     @discardableResult

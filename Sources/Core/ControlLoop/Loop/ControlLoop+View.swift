@@ -19,9 +19,6 @@ extension ControlLoop: PodLocations {
 
     func closedNodes() -> Set<NodeName> { self.view.closedNodes() }
 
-    /// Whether the pod is terminating or being evicted.
-    package func countsAsLeaving(_ pod: ObservedPod) -> Bool { self.isLeaving(pod) }
-
     package func isSpot(_ node: NodeName) -> Bool { self.kept.snapshot.node(node)?.isSpot ?? false }
 
     /// See `SpotAvoidance.excused`.
@@ -57,9 +54,6 @@ extension ControlLoop: PodLocations {
         self.isLeader && self.interruptions.isSettled(notice, self.view)
     }
 
-    /// Whether Berth has stopped preempting for this pod, because it has reached `preemptionLimit`.
-    package func hasGivenUpEvicting(for key: PodKey) -> Bool { self.preemptions.hasGivenUp(key) }
-
     /// The configured pools, with what is left of the month's limit.
     package var declaredPools: [NodePool] { self.templates.declared }
 
@@ -79,14 +73,6 @@ extension ControlLoop: PodLocations {
     /// eviction has another cause than the cloud or a saving.
     package func restartCostMicroUSD(of key: PodKey, because reason: EvictionReason) -> Int64? {
         self.view.restartCostMicroUSD(of: key, because: reason)
-    }
-
-    /// Whether this process is the leader and tracks the machine: a launch claim contains the machine, or the provider
-    /// lists it with a launch token that has no claim.
-    package func knows(_ machine: MachineID) -> Bool {
-        self.isLeader
-            && (self.launches.token(of: machine) != nil
-                || self.launches.unclaimed.orphans.values.contains { $0.machines.contains { $0.id == machine } })
     }
 
     /// The number of bought nodes that are down, and that are kept because many nodes are.
