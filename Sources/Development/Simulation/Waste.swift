@@ -30,6 +30,6 @@ package struct Waste: Hashable, Sendable, CustomStringConvertible {
 
     package var description: String {
         "\(self.unusedMachineSeconds / 60) unused machine-minutes, "
-            + "\(self.vainEvictionCount) evictions that helped nobody, \(self.overdueSeconds / 60) minutes of overdue waits"
+            + "\(self.vainEvictionCount) evictions in vain, \(self.overdueSeconds / 60) minutes of overdue waits"
     }
 }

@@ -6,7 +6,7 @@ import SchedulingModel
 struct Disruption: Sendable {
     /// The stages in their order. A wave skips those that it does not need.
     enum Stage: Hashable {
-        /// It waits until no binding to the disruption's nodes can be in progress.
+        /// The wave has not begun. If a node is emptied, it waits here until no binding to that node can be in progress.
         case closing
         /// A replica waits until its service can spare it.
         case turn

@@ -185,7 +185,7 @@ struct GangRecovery: Sendable {
         self.partialGangs.noteMinimums(of: snapshot.groups) { states[view.gangs.gang(of: $0)] != .broken }
     }
 
-    /// False for a broken gang that needs no other members: its owners want no more pods, for example because the rest has succeeded.
+    /// False if the owners of a broken gang want no further pods, for example because its other members have succeeded.
     private func lacksMembers(_ gang: PodGroupKey, _ view: ClusterView) -> Bool {
         // Earlier releases started the Jobs of a JobSet one by one, and they may be independent.
         if view.groups[gang]?.hasSeparateJobs == true, self.partialGangs.wholeMinimums[gang] == nil { return false }
