@@ -138,7 +138,8 @@ struct Disruption: Sendable {
 
     /// Whether this disruption is called off for the other one. No preemptor waits for the hour of a service's warning.
     func yields(to other: Disruption) -> Bool {
-        self.cause.urgency < other.cause.urgency || other.cause == .preemption && self.waves.contains(where: \.hasWarnedService)
+        self.cause.urgency < other.cause.urgency
+            || other.cause == .preemption && self.waves.contains(where: \.hasWarnedService)
     }
 
     /// The positions of the waves that can take their next stage.
@@ -178,7 +179,8 @@ struct Disruption: Sendable {
         return Set(
             self.struck.flatMap { gang -> [PodKey] in
                 guard let own = members[gang] else { return [] }
-                let goesOn: Bool = view.groups[gang]?.isEvictedSingly == true || view.state(of: gang, keeping: Set(own)) == .whole
+                let goesOn: Bool =
+                    view.groups[gang]?.isEvictedSingly == true || view.state(of: gang, keeping: Set(own)) == .whole
                 return goesOn ? [] : own
             })
     }

@@ -61,7 +61,9 @@ extension Disruptions {
         guard var entry = self.entries[number] else { return [] }
         let late: [PodKey] = waves.map { entry.waves[$0] }.filter { self.services.isLate($0.service, view.now) }
             .flatMap(\.pods.keys)
-        guard late.isEmpty else { return self.drop(late, from: number) + self.callOff(number, view) + ServiceTurns.stall(late, view) }
+        guard late.isEmpty else {
+            return self.drop(late, from: number) + self.callOff(number, view) + ServiceTurns.stall(late, view)
+        }
         var (ledger, going, steps): (EvictionLedger, Set<PodKey>, [Step]) = (view.ledger(), [], [])
         // If a budget refuses one ready replica, it refuses the others.
         var exhausted: Set<ServiceKey?> = []

@@ -42,11 +42,15 @@ struct Cleanups: Sendable {
                     pod.state.claimsDevices && pod.state.constraints.deviceClaims.contains(where: \.isReservedByUs)
                 return holdsDevices ? Cleanup.Need(kind: .freeClaims, pod: pod) : nil
             case .gate:
-                if undecided.contains(pending.pod) { return Cleanup.Need(kind: .leaveClaims(of: pending.group), pod: pod) }
+                if undecided.contains(pending.pod) {
+                    return Cleanup.Need(kind: .leaveClaims(of: pending.group), pod: pod)
+                }
                 if let autoscaler = self.autoscaler, handedOver.contains(pending.pod) {
                     return Cleanup.Need(kind: .handOver(to: autoscaler.name), pod: pod)
                 }
-                return pod.schedulingGroup.flatMap { released[$0] }.map { Cleanup.Need(kind: .ungate, pod: pod, heldUp: $0) }
+                return pod.schedulingGroup.flatMap { released[$0] }.map {
+                    Cleanup.Need(kind: .ungate, pod: pod, heldUp: $0)
+                }
             case .scheduler: return nil
             }
         }

@@ -2,7 +2,6 @@ import CapacityPlanner
 import Primitives
 import SchedulingModel
 
-
 /// Ranks the replicas of each service, so that scaling in empties whole nodes.
 ///
 /// Replicas on nodes that were bought on demand go first, and then those on the nodes that services use least. The anchor

@@ -40,4 +40,3 @@ package struct Placeholder: Hashable, Sendable {
         (self.pod, self.work, self.excludedNodes, self.zoneGroup) = (pod, work, nodes, zoneGroup)
     }
 }
-

@@ -25,7 +25,6 @@ extension ClusterView {
         }
     }
 
-
     /// The launchers that Berth places, and whose gangs lack their minimum. Sorted.
     var launchersWithoutWorkers: [(pod: ObservedPod, gang: PodGroupKey)] {
         var found: [(pod: ObservedPod, gang: PodGroupKey)] = []

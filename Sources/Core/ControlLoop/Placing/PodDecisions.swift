@@ -350,7 +350,9 @@ struct PodDecisions: Sendable {
             guard let pod = pods[key], self.assignment(of: key) != nil else { continue }
             if isPossible {
                 self.carryOut(on: pod, &outbox, now)
-                if let id = self.table[key]?.call.busy { outbox.recordRelease(id, cycle: batch.cycle, snapshotDigest: batch.snapshotDigest, now) }
+                if let id = self.table[key]?.call.busy {
+                    outbox.recordRelease(id, cycle: batch.cycle, snapshotDigest: batch.snapshotDigest, now)
+                }
             } else {
                 self.abandon(on: key, &outbox)
             }

@@ -27,7 +27,6 @@ extension PodLocations {
         preemption.reservations.allSatisfy { self.pods[$0.pod]?.isPreemptedForByBerth ?? true }
     }
 
-
     /// The planned nodes of single pods without a gate, which kube-scheduler places. If such a pod is nominated to a
     /// node and fits there, kube-scheduler tries no other node.
     func plannedForOthers(_ plan: Plan) -> [Assignment] {

@@ -12,4 +12,3 @@ enum ChangeReach: Comparable, Sendable {
     /// Also a cluster in which nothing has waited so far.
     case everything
 }
-

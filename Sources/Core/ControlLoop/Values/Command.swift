@@ -33,4 +33,3 @@ enum Command: Sendable {
     case countInterruption(LaunchClaim)
     case requestCycle
 }
-

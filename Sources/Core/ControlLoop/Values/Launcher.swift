@@ -18,4 +18,3 @@ package struct Launcher: Hashable, Sendable {
         self.isFailing = isFailing
     }
 }
-

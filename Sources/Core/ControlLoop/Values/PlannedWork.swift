@@ -41,4 +41,3 @@ package struct PlannedWork: Hashable, Sendable {
         (self.podCounts, self.machineCount, self.freeNode) = (podCounts, machineCount, freeNode)
     }
 }
-

@@ -82,7 +82,6 @@ extension PodLocations {
         self.cluster.terminations.since[key].map { now - $0 >= self.configuration.leavingMillis } ?? false
     }
 
-
     func gang(of key: PodKey) -> PodGroupKey? { self.pods[key].flatMap { self.gangs.gang(of: $0.state) } }
 
     /// The pods that exist.

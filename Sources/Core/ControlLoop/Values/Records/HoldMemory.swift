@@ -49,4 +49,3 @@ package struct HoldMemory: Hashable, Sendable {
 
     package init() {}
 }
-

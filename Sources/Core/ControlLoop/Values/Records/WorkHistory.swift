@@ -56,14 +56,9 @@ package struct WorkHistory: Hashable, Sendable {
             && pod.creationSeconds < time + configuration.restMillis / 1000
     }
 
-
-
     mutating func pause(_ workloads: [StandIn.Workload], from purpose: MovePurpose, until end: WallTime) {
         for workload in workloads { self.pauses[Pause(of: workload, from: purpose)] = end.seconds }
     }
-
-
-
 
     /// Forgets what no longer counts.
     mutating func sweep(_ configuration: ControlLoopConfiguration, _ now: WallTime) {

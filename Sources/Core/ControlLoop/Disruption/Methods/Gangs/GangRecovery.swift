@@ -207,7 +207,8 @@ struct GangRecovery: Sendable {
             return true
         }
         // An unknown owner may be waiting for the remaining members to finish, and any owner for a member to terminate.
-        return self.partialGangs.haveRun.contains(gang) && members.allSatisfy { view.graceEnd(of: $0) == nil } && view.now >= self.partialGangs.brokenSince[gang, default: view.now] + Owners.patienceMillis
+        return self.partialGangs.haveRun.contains(gang) && members.allSatisfy { view.graceEnd(of: $0) == nil }
+            && view.now >= self.partialGangs.brokenSince[gang, default: view.now] + Owners.patienceMillis
             && members.contains { view.missingPods(beside: $0) ?? 0 > 0 }
     }
 }
