@@ -16,6 +16,8 @@ final class DemandUnit {
     let ticket: QueueTicket
     /// Whether the allowed nodes depend on the nodes of other pods.
     let dependsOnOthers: Bool
+    /// The turn of the unit unless it gets its guarantee. See `PlanningCycle.giveTurns`.
+    var turn: Turn
     var priority: Int { self.order.priority }
     /// Whether the gang runs with fewer members than its minimum.
     var isBegun: Bool { self.order.isBegun }
@@ -99,6 +101,7 @@ final class DemandUnit {
             dependsOnOthers = dependsOnOthers || size.dependsOnOthers
         }
         self.order = order
+        self.turn = Turn(claim: .priority, priority: order.priority)
         self.dependsOnOthers = dependsOnOthers
     }
 
@@ -109,6 +112,7 @@ final class DemandUnit {
         self.ticket = gang.ticket
         self.dependsOnOthers = gang.dependsOnOthers
         self.order = gang.order
+        self.turn = gang.turn
         self.keys = gang.keys
     }
 

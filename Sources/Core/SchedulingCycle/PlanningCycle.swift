@@ -67,13 +67,11 @@ struct PlanningCycle {
         var queue: DemandQueue = DemandQueue(admitted)
         self.lowestPendingPriority = queue.lowestPriority ?? .max
         self.unreservedStandIns = DemandUnit.standIns(&self.state, self.rules, keys)
+        self.giveTurns(to: admitted)
         var before: Int
         repeat {
             before = self.placedPods.count
-            var tiers = queue.takeRound()
-            var borrowers: DeferredBorrowers = self.deferredBorrowers(among: tiers.map(\.units))
-            if let last = borrowers.lastPriority, last < tiers.last?.priority ?? .min { tiers.append((last, [])) }
-            let waiting = tiers.flatMap { self.placed($0.units, priority: $0.priority, &borrowers) }
+            let waiting: [DemandUnit] = self.placed(round: queue.takeRound())
             self.reservations.endRound()
             if !waiting.isEmpty { queue.requeue(self.worthAnotherTry(waiting)) }
         } while self.placedPods.count > before && !queue.isEmpty
@@ -95,38 +93,61 @@ struct PlanningCycle {
         return again
     }
 
-    /// Tries each unit of one priority once, or defers it. Returns the tried ones that found no node.
-    private mutating func placed(
-        _ units: ArraySlice<DemandUnit>, priority: Int, _ borrowers: inout DeferredBorrowers
-    ) -> [DemandUnit] {
-        self.reservations.reserve(ahead: priority, in: &self.state)
-        self.extraMembers.removeAll()
-        self.reserveForStandIns(downTo: priority)
-        var units: ArraySlice<DemandUnit> = units
-        let withheld: [DemandUnit] = self.takeWithheld(from: &units)
-        units = self.replacingStandIns(by: self.takingBoughtNodes(self.followingMoves(units)))
-        units = self.servingGuarantees(units, preemptors: self.bookFreedNodes(of: units), aheadOf: borrowers)
-        for unit in withheld { self.keepRealReservation(of: unit) { $0 != .priority } }
-        defer { for unit in withheld { self.keepRealReservation(of: unit) { $0 == .priority } } }
-        let tiers = borrowers.admit(units, priority: priority) { !$0.ticket.outranksGuarantees && !self.isForeign($0) }
-        return tiers.flatMap { tier in
-            if tiers.count > 1 {
+    /// Tries the units in the order of their turns. Returns those that found no node.
+    private mutating func placed(round: [(priority: Int, units: ArraySlice<DemandUnit>)]) -> [DemandUnit] {
+        var tiers: [(priority: Int, units: ArraySlice<DemandUnit>)] = round
+        let last: Int = self.guarantees.claimants.lowestPriority ?? .max
+        // The work of that priority may be in the backlog, or have had its turn in an earlier round.
+        if last < .max, case let index = tiers.partitionPoint({ $0.priority > last }),
+            index == tiers.count || tiers[index].priority < last
+        {
+            tiers.insert((last, []), at: index)
+        }
+        var (waiting, loans): ([DemandUnit], [DemandUnit]) = ([], [])
+        for (priority, all) in tiers {
+            self.reservations.reserve(ahead: priority, in: &self.state)
+            self.extraMembers.removeAll()
+            self.reserveForStandIns(downTo: priority)
+            var units: ArraySlice<DemandUnit> = all
+            let withheld: [DemandUnit] = self.takeWithheld(from: &units)
+            units = self.replacingStandIns(by: self.takingBoughtNodes(self.followingMoves(units)))
+            units = self.servingGuarantees(units, preemptors: self.bookFreedNodes(of: units), aheadOf: loans)
+            for unit in withheld { self.keepRealReservation(of: unit) { $0 != .priority } }
+            if priority > last {
+                loans += units.filter { $0.turn.claim == .loan }
+                units.removeAll { $0.turn.claim == .loan }
+            } else if !loans.isEmpty {
+                var queue: DemandQueue = DemandQueue(exchange(&loans, with: []))
+                for tier in queue.takeRound() {
+                    self.extraMembers.removeAll()
+                    self.reservations.reserve(ahead: priority, in: &self.state)
+                    waiting += self.placed(tier: tier.units)
+                }
                 self.extraMembers.removeAll()
                 self.reservations.reserve(ahead: priority, in: &self.state)
             }
-            let patient: [DemandUnit.Subject] = self.reservations.cancel(ofPatients: tier, in: &self.state)
-            defer { self.reservations.reserve(forPatients: patient, in: &self.state) }
-            // A deferred job still goes before the capacity that is kept for lower priorities.
-            let lower: [NodeHolds.Hold] = self.holds.all.filter {
-                $0.standIn != nil && $0.unit.priority < tier.first?.priority ?? .min && !borrowers.respect($0)
-            }
-            var waiting: [DemandUnit] = []
-            _ = self.lifting(lower) { cycle in
-                waiting = cycle.placingPreemptorsFirst(tier) { $0.placedBeyondGuarantees($1) }
-                return waiting.isEmpty
-            }
-            return waiting
+            waiting += self.placed(tier: units)
+            for unit in withheld { self.keepRealReservation(of: unit) { $0 == .priority } }
         }
+        return waiting
+    }
+
+    /// Tries each of the units, which have equal turns. Returns those that found no node.
+    private mutating func placed(tier: ArraySlice<DemandUnit>) -> [DemandUnit] {
+        let patient: [DemandUnit.Subject] = self.reservations.cancel(ofPatients: tier, in: &self.state)
+        defer { self.reservations.reserve(forPatients: patient, in: &self.state) }
+        // A loan still goes before the capacity that is kept for lower priorities, except a claimant's new machines.
+        let claimants: [String: Int] = self.guarantees.claimants.lowestPriorities
+        let lower: [NodeHolds.Hold] = self.holds.all.filter {
+            $0.standIn != nil && $0.unit.priority < tier.first?.priority ?? .min
+                && ($0.cause != .newNodes || claimants[$0.unit.ticket.owner] == nil)
+        }
+        var waiting: [DemandUnit] = []
+        _ = self.lifting(lower) { cycle in
+            waiting = cycle.placingPreemptorsFirst(tier) { $0.placedBeyondGuarantees($1) }
+            return waiting.isEmpty
+        }
+        return waiting
     }
 
     private mutating func placedBeyondGuarantees(_ units: ArraySlice<DemandUnit>) -> [DemandUnit] {

@@ -18,19 +18,19 @@ extension PlanningCycle {
 
     /// Like `servingGuarantees` alone, but the booked preemptors go first. Those that it returns stay booked.
     mutating func servingGuarantees(
-        _ units: ArraySlice<DemandUnit>, preemptors: Set<DemandUnit.Subject>, aheadOf deferred: DeferredBorrowers
+        _ units: ArraySlice<DemandUnit>, preemptors: Set<DemandUnit.Subject>, aheadOf loans: [DemandUnit]
     ) -> ArraySlice<DemandUnit> {
         guard !preemptors.isEmpty, !self.rules.policy.guarantees.isEmpty else {
-            return self.servingGuarantees(units, aheadOf: deferred)
+            return self.servingGuarantees(units, aheadOf: loans)
         }
         var left: [DemandUnit] = []
         for unit in units where preemptors.contains(unit.subject) {
             self.releaseFreedNodes(of: unit)
-            guard !self.servingGuarantees([unit], aheadOf: deferred).isEmpty else { continue }
+            guard !self.servingGuarantees([unit], aheadOf: loans).isEmpty else { continue }
             self.bookFreedNodes(of: unit)
             left.append(unit)
         }
-        return left + self.servingGuarantees(units.filter { !preemptors.contains($0.subject) }[...], aheadOf: deferred)
+        return left + self.servingGuarantees(units.filter { !preemptors.contains($0.subject) }[...], aheadOf: loans)
     }
 
     /// Calls `place` for each booked preemptor among the units, and then for the other units together.

@@ -53,16 +53,18 @@ extension PlanningCycle {
     /// - Returns: The units for which no capacity is reserved.
     mutating func preempting(_ units: [DemandUnit], on nodes: NodeBitset? = nil) -> [DemandUnit] {
         guard self.configuration.preempts else { return units }
-        return units.filter { unit in
-            if self.takeBackInsteadOfLoan(for: unit) { return false }
-            // Most of a backlog outranks no pod, and has none to wait for.
-            if !self.reservations.hasLeavingPods, unit.priority <= Int(self.preemption.lowestPriority ?? .max) {
-                return true
-            }
-            guard case .group = unit.subject else { return !self.reserveRoom(for: unit, on: nodes) }
-            // Every part is tried, also after one has got its capacity.
-            return unit.independentParts(in: self.state).count { self.reserveRoom(for: $0, on: nodes) } == 0
-        }
+        return units.filter { !self.takeBackAfterLoans(for: $0) && !self.preempt(for: $0, on: nodes) }
+    }
+
+    /// - Returns: Whether capacity is reserved for the unit, because lower priorities or terminating pods will leave.
+    mutating func preempt(for unit: DemandUnit, on nodes: NodeBitset?) -> Bool {
+        // Most of a backlog outranks no pod, and has none to wait for.
+        guard self.configuration.preempts,
+            self.reservations.hasLeavingPods || unit.priority > Int(self.preemption.lowestPriority ?? .max)
+        else { return false }
+        guard case .group = unit.subject else { return self.reserveRoom(for: unit, on: nodes) }
+        // Every part is tried, also after one has got its capacity.
+        return unit.independentParts(in: self.state).count { self.reserveRoom(for: $0, on: nodes) } > 0
     }
 
     private mutating func reserveRoom(for unit: DemandUnit, on nodes: NodeBitset?) -> Bool {

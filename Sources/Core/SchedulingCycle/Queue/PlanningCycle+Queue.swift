@@ -56,76 +56,34 @@ extension PlanningCycle {
         return times.filter { $0 > self.rules.now }.min()
     }
 
-    /// The workloads as they would start if capacity came.
+    /// The workloads by their turns. Among equal turns, those that have got victims or reserved nodes lead.
     private mutating func inOrder(_ waiting: [DemandUnit], preempting: Set<PodKey>) -> [Waiting] {
-        let holders = Set(self.holds.all.map(\.unit.subject))
-        var queue: DemandQueue = DemandQueue(waiting)
-        var ordered: [Waiting] = []
-        for (_, units) in queue.takeRound() {
-            func preempts(_ unit: DemandUnit) -> Bool {
-                !preempting.isEmpty && unit.pods.contains { preempting.contains(self.snapshot.pods[$0].key) }
+        let holders: Set<DemandUnit.Subject> = Set(self.holds.all.map(\.unit.subject))
+        let pods: [PodState] = self.snapshot.pods
+        func preempts(_ unit: DemandUnit) -> Bool {
+            !preempting.isEmpty && unit.pods.contains { preempting.contains(pods[$0].key) }
+        }
+        var rest: ArraySlice<(turn: Turn, unit: DemandUnit)> = waiting.map { (self.turn(of: $0), $0) }.sorted {
+            $0.turn < $1.turn
+        }[...]
+        var ordered: [DemandUnit] = []
+        while let turn = rest.first?.turn {
+            var units: [DemandUnit] = rest.prefix { $0.turn == turn }.map(\.unit)
+            rest = rest.dropFirst(units.count)
+            if units.count > 1, case let order = self.order(of: units) {
+                units = order.turns(
+                    self.rules.policy.order == .size ? nil : self.shares(for: order.owed + order.others))
             }
-            let order = self.order(of: units)
-            let all = order.turns(self.rules.policy.order == .size ? nil : self.shares(for: order.owed + order.others))
-            // Preemptors come first, then guaranteed work, then the rest. In each part, holders of reservations lead.
-            var shares: [OwnerShares] = self.rules.policy.guarantees.isEmpty ? [] : self.sharesWithPlacedPods()
-            let reserving: [DemandUnit] = shares.isEmpty ? [] : all.filter { holders.contains($0.subject) }
-            let owed: Set<String> = self.ownersOfGuaranteedHolds(of: reserving, shares)
-            var ranks: [Int] = Array(repeating: 0, count: all.count)
-            // Services fill a guarantee first, even if they come later. Jobs with reserved nodes follow.
-            let stages: [Int] = all.map { $0.ticket.goesBeforeJobs ? 0 : holders.contains($0.subject) ? 1 : 2 }
-            for index in (0...2).flatMap({ stage in all.indices.filter { stages[$0] == stage } }) {
-                let unit: DemandUnit = all[index]
-                let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
-                // A service that needs its team's jobs to yield cannot pass a holder that starts within the guarantee.
-                let isBehind: Bool =
-                    reserving.contains { self.rules.waits(unit.ticket, behind: $0.ticket) }
-                    || owed.contains(owner) && !holders.contains(unit.subject)
-                        && !shares.contains { $0.guarantees(size, to: owner) }
-                let model: Int? = isBehind ? nil : shares.firstIndex { self.isGuaranteed(size, for: unit.ticket, $0) }
-                if let model { shares[model].add(size, to: owner, isFirm: unit.ticket.goesBeforeJobs) }
-                ranks[index] = preempts(unit) ? 0 : (model != nil ? 1 : 3) + (holders.contains(unit.subject) ? 0 : 1)
-            }
-            let turns = zip(all, ranks).sorted { $0.1 < $1.1 }.map(\.0)
-            let obstacles = turns.map { unit -> ExpectedStart.Obstacle? in
+            let others: [DemandUnit] = units.filter { !preempts($0) }
+            ordered += units.filter(preempts) + others.filter { holders.contains($0.subject) }
+            ordered += others.filter { !holders.contains($0.subject) }
+        }
+        return ordered.map { unit in
+            let obstacle: ExpectedStart.Obstacle? =
                 preempts(unit)
-                    ? .awaitsTermination
-                    : unit.ticket.standing == .awaitsNewNode ? .awaitsNewNode : self.guarantees.refused[unit.subject]
-            }
-            for (unit, obstacle) in zip(turns, obstacles) {
-                ordered.append(
-                    Waiting(unit: unit, nodes: self.holds.suitableNodes(of: unit, in: &self.state), obstacle: obstacle))
-            }
-        }
-        return ordered
-    }
-
-    /// The owners of those workloads that are within their guarantee once the pods on their reserved nodes have ended.
-    private func ownersOfGuaranteedHolds(of units: [DemandUnit], _ shares: [OwnerShares]) -> Set<String> {
-        guard !units.isEmpty else { return [] }
-        let subjects: Set<DemandUnit.Subject> = Set(units.map(\.subject))
-        let holds: [NodeHolds.Hold] = self.holds.all.filter { hold in
-            subjects.contains(hold.unit.subject)
-                && shares.contains { before in
-                    var after: OwnerShares = before
-                    for pod in hold.awaited
-                    where !self.snapshot.pods[pod].isTerminating && self.runs(pod, on: before.model) {
-                        after.count(placed: self.snapshot.pods[pod], sign: -1)
-                    }
-                    return after.guarantees(hold.unit.ticket.thousandths, to: hold.unit.ticket.owner)
-                }
-        }
-        return Set(holds.map(\.unit.ticket.owner))
-    }
-
-    /// `currentShares` for each GPU model.
-    private mutating func sharesWithPlacedPods() -> [OwnerShares] {
-        self.scopes().map { scope in
-            var shares: OwnerShares = self.sharesBeforePlan(in: scope)
-            for pod in self.placedPods where self.runs(pod, on: scope.model) {
-                shares.count(placed: self.snapshot.pods[pod], sign: 1)
-            }
-            return shares
+                ? .awaitsTermination
+                : unit.ticket.standing == .awaitsNewNode ? .awaitsNewNode : self.guarantees.refused[unit.subject]
+            return Waiting(unit: unit, nodes: self.holds.suitableNodes(of: unit, in: &self.state), obstacle: obstacle)
         }
     }
 

@@ -17,8 +17,11 @@ struct GuaranteeRecord {
     var confined: [DemandUnit.Subject: Confinement] = [:]
     /// The workloads that will evict borrowers at these times, unless they have started by then.
     var reclaimSeconds: [DemandUnit.Subject: Int64] = [:]
-    /// The guaranteed workloads that count on a loan of another model, with the nodes that they may take if they get none.
-    var hopeful: [DemandUnit.Subject: [NodeBitset?]] = [:]
+    var claimants: Claimants = Claimants()
+    /// The turns of the workloads that are within their guarantees.
+    var turns: [DemandUnit.Subject: Turn] = [:]
+    /// What those of them need that got no capacity, by model and owner.
+    var queuedThousandths: [String?: [String: Int]] = [:]
     /// The searches for which the borrowers are too few.
     var hopeless: Set<Search> = []
     /// The owners with guaranteed work that may evict borrowers by now, but found no victims, and its highest priority.
@@ -36,19 +39,17 @@ struct GuaranteeRecord {
 extension PlanningCycle {
     /// Places the units of one priority that stay within their guarantees, or finds them victims.
     ///
-    /// - Parameter deferred: The borrowing jobs of higher priorities that have not had their turn, and the guaranteed
-    ///   work of lower ones.
+    /// - Parameter borrowers: The units of higher priorities that have not had their turn.
     /// - Returns: The units that go on to the queue's order.
     mutating func servingGuarantees(
-        _ units: ArraySlice<DemandUnit>, aheadOf deferred: DeferredBorrowers
+        _ units: ArraySlice<DemandUnit>, aheadOf borrowers: [DemandUnit]
     ) -> ArraySlice<DemandUnit> {
         guard !self.rules.policy.guarantees.isEmpty else { return units }
         // A gang of which only a head or launcher runs holds no GPUs, so it counts as new.
         let holders: Set<DemandUnit.Subject> = Set(
             units.filter { self.membersBelowMinimum(of: $0).contains(where: \.usesDevices) }.map(\.subject))
         let own = units.filter { $0.ticket.thousandths > 0 && !self.isForeign($0) }
-        let resuming: [DemandUnit] = self.resumingFirst(among: own, deferred)
-        let borrowers: [DemandUnit] = deferred.units
+        let resuming: [DemandUnit] = self.resumingFirst(among: own, aheadOf: borrowers)
         let incomplete: [DemandUnit] = resuming.filter {
             !self.takeBack(forMissingMembers: $0) && !self.placeOverdue([$0]).refused.isEmpty
         }
@@ -59,8 +60,11 @@ extension PlanningCycle {
                 $0.isNominated || self.keptReservation(of: $0) != nil
             }, by: \.ticket.owner)
         var shares: [OwnerShares] = self.sharesOfEachModel()
-        // Those that have victims or running members already keep their place.
-        for stage in [own.filter { $0.isNominated || $0.isBegun }, own.filter { !$0.isNominated && !$0.isBegun }] {
+        // Services fill a guarantee before jobs. Among each, those with reserved nodes keep their place.
+        let stages: [Int: [DemandUnit]] = Dictionary(grouping: own) {
+            $0.isBegun ? 0 : ($0.ticket.goesBeforeJobs ? 1 : 3) + ($0.isNominated ? 0 : 1)
+        }
+        for (_, stage) in stages.sorted(by: { $0.key < $1.key }) {
             self.sharesAfterPreemption().offer(stage.filter { !self.isResuming($0) }) { unit in
                 let (placedCount, holdCount) = (self.placedPods.count, self.holds.all.count)
                 let scopes: [GuaranteeScope] = self.scopes(guaranteeing: unit, shares)
@@ -68,17 +72,19 @@ extension PlanningCycle {
                 let open: NodeBitset? = self.nodes(for: unit, behind: reserving[unit.ticket.owner] ?? [])
                 let choices: [NodeBitset?] = scopes.map { $0.nodes.intersection(open) }
                 let hasStarted: Bool = self.start(guaranteed: unit, on: choices, sparing: reserved)
-                if !hasStarted, self.canBorrowOtherModel(unit, sparing: reserved, shares) {
-                    self.guarantees.hopeful[unit.subject] = choices
+                if !hasStarted, self.fitsOtherModel(unit, sparing: reserved) {
+                    self.giveGuaranteedTurn(to: unit)
                     return false
                 }
                 guard hasStarted || self.makeRoom(forGuaranteed: unit, on: choices) else {
                     if self.isTakeBackDue(for: unit) {
                         self.guarantees.owedOwners.merge([unit.ticket.owner: unit.priority], uniquingKeysWith: max)
                     }
+                    if open == nil { self.keepGuaranteedTurn(of: unit, shares) }
                     return false
                 }
                 served.insert(unit.subject)
+                self.giveGuaranteedTurn(to: unit)
                 for pod in self.placedPods.dropFirst(placedCount) {
                     for index in shares.indices where self.runs(pod, on: shares[index].model) {
                         shares[index].count(placed: self.snapshot.pods[pod], sign: 1)
@@ -94,14 +100,15 @@ extension PlanningCycle {
 
     /// The gangs that have lost members, and go first in their priority. One that borrows waits behind the higher
     /// priorities that borrow, and behind guaranteed work while another team takes back nodes that it holds or could use.
-    private mutating func resumingFirst(among units: [DemandUnit], _ deferred: DeferredBorrowers) -> [DemandUnit] {
+    private mutating func resumingFirst(among units: [DemandUnit], aheadOf borrowers: [DemandUnit]) -> [DemandUnit] {
         let resuming: [DemandUnit] = units.filter(self.isResuming)
         guard let priority = resuming.first?.priority else { return [] }
         let shares: [OwnerShares] = self.sharesOfEachModel()
         let guaranteed: [DemandUnit] = resuming.filter { !self.scopes(guaranteeing: $0, shares).isEmpty }
-        guard guaranteed.count < resuming.count, deferred.units.isEmpty else { return guaranteed }
+        for unit in guaranteed { self.giveGuaranteedTurn(to: unit) }
+        guard guaranteed.count < resuming.count, borrowers.isEmpty else { return guaranteed }
         let contested: [String: NodeBitset] = self.contestedNodes(
-            by: units + deferred.guaranteed.filter { $0.priority < priority }, shares)
+            by: units + self.guarantees.claimants.units.filter { $0.priority < priority }, shares)
         return resuming.filter { gang in
             let held: [Int] = self.membersBelowMinimum(of: gang).compactMap(\.node).compactMap(self.snapshot.nodeIndex)
             let nodes: [Int] = held + self.holds.suitableNodes(of: gang, in: &self.state).members
@@ -185,7 +192,7 @@ extension PlanningCycle {
                 unit.pods, Diagnosis.Explanation(reason: .nodesReserved, evidence: Evidence(detail: detail)))
         }
         // Lower priorities may be within their own guarantees, so borrowers go first.
-        return self.takeBack(for: unit, on: choices) || choices.contains { self.preempting([unit], on: $0).isEmpty }
+        return self.takeBack(for: unit, on: choices) || choices.contains { self.preempt(for: unit, on: $0) }
     }
 
     /// Places the pod, or at least the gang's minimum.
@@ -222,21 +229,12 @@ extension PlanningCycle {
         return true
     }
 
-    /// Whether the unit can start without a victim, on GPUs that it must borrow. It then evicts nothing.
-    private mutating func canBorrowOtherModel(
-        _ unit: DemandUnit, sparing reserved: NodeBitset, _ shares: [OwnerShares]
-    ) -> Bool {
+    /// Whether GPUs of another model are free for the unit. It then asks for a loan before it takes anything back.
+    private mutating func fitsOtherModel(_ unit: DemandUnit, sparing reserved: NodeBitset) -> Bool {
         guard self.scopes().count > 1, !unit.isNominated, self.obstacleToRecall(of: unit, [:]) == nil else {
             return false
         }
-        var open: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
-        guard PreemptionSearch.fits(unit.subject, on: &self.state, among: open) else { return false }
-        // The running pods of its Job share its retries, so a loan may still be refused.
-        let allowed: [NodeBitset?] = zip(self.scopes(), shares).filter {
-            self.refusals(ofLoansTo: [unit], $0.1).isEmpty
-        }.map(\.0.nodes)
-        if allowed.count == shares.count { return true }
-        open.formIntersection(self.union(of: allowed))
+        let open: NodeBitset = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
         return PreemptionSearch.fits(unit.subject, on: &self.state, among: open)
     }
 
@@ -254,7 +252,7 @@ extension PlanningCycle {
     }
 
     /// An elastic gang is due its minimum, and borrows for the rest if it may.
-    private func leastThousandths(of unit: DemandUnit) -> Int {
+    func leastThousandths(of unit: DemandUnit) -> Int {
         guard case .group(let top) = unit.subject, case let minimum = self.state.groups.podMinimum(of: top),
             minimum < unit.pods.count, self.obstacleToRecall(of: unit, [:]) == nil
         else { return unit.ticket.thousandths }

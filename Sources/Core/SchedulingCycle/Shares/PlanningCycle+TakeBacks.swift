@@ -15,14 +15,14 @@ extension PlanningCycle {
             }
     }
 
-    /// Takes back the guarantee of a unit that has counted on a loan and got none. It would otherwise preempt without notice.
-    mutating func takeBackInsteadOfLoan(for unit: DemandUnit) -> Bool {
-        guard !self.guarantees.hopeful.isEmpty, let choices = self.guarantees.hopeful.removeValue(forKey: unit.subject)
+    /// Takes back the guarantee of a unit that got no loan of another model. It would otherwise preempt without notice.
+    mutating func takeBackAfterLoans(for unit: DemandUnit) -> Bool {
+        guard !self.rules.policy.guaranteesByModel.isEmpty, self.turn(of: unit).claim == .guarantee, !unit.isNominated,
+            !self.isResuming(unit)
         else { return false }
         // Other work of its team may have used up the guarantee meanwhile.
         let scopes: [GuaranteeScope] = self.scopes(guaranteeing: unit, self.sharesOfEachModel())
-        let open: NodeBitset = self.union(of: choices)
-        return !scopes.isEmpty && self.takeBack(for: unit, on: scopes.map { $0.nodes.intersection(open) })
+        return !scopes.isEmpty && self.takeBack(for: unit, on: scopes.map(\.nodes))
     }
 
     /// Takes back the guarantee of a gang that is still incomplete after the usual wait. Until then it may preempt.
