@@ -109,6 +109,51 @@ struct GuaranteeTests {
         #expect(table.ranges(of: "evicts a/").count == 1)
     }
 
+    /// A replica of the Deployment `name`.
+    ///
+    /// - Parameter terms: What its status has recorded.
+    private static func replica(
+        _ name: String, in team: String, on node: String? = nil, priority: Int = 0, terms: String? = nil,
+        marks: String = ""
+    ) -> String {
+        let record: String = terms.map { ", {type: berth.dev/Stoppable, status: 'True', reason: \($0)}" } ?? ""
+        return """
+            {apiVersion: v1, kind: Pod, metadata: {name: \(name), namespace: \(team), uid: \(name), labels: {app: \(name)},
+              creationTimestamp: '1970-01-01T00:16:39Z', annotations: {\(marks)},
+              ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: \(name), uid: set, controller: true}]},
+              spec: {schedulerName: berth, priority: \(priority), \(node.map { "nodeName: \($0)," } ?? "")
+                \(SmallPlan.containers(gpus: 8))},
+              status: {conditions: [{type: Ready, status: '\(node == nil ? "False" : "True")'}\(record)]}}
+            """
+    }
+
+    @Test("only kube-system evicts guaranteed work", arguments: [("c", false), ("kube-system", true)])
+    func outsideGuarantees(namespace: String, evicts: Bool) {
+        let running = [Self.pod("x", in: "a", on: "n1"), Self.pod("z", in: "b", on: "n2")]
+        let table = Self.plan(running + [Self.replica("demo", in: namespace, priority: 2_000_000_000)]).table
+        #expect(table.contains("evicts ") == evicts, "\(table)")
+    }
+
+    @Test("an urgent replica is taken back at once, unless it started before the guarantees", arguments: [true, false])
+    func urgentBorrower(isRecorded: Bool) {
+        let table = Self.plan([
+            Self.pod("x", in: "a", on: "n1"),
+            Self.replica("demo", in: "c", on: "n2", priority: 9, terms: isRecorded ? "Stoppable" : nil),
+            Self.replica("chat", in: "b"),
+        ]).table
+        #expect(table.contains("evicts c/demo") == isRecorded, "\(table)")
+    }
+
+    @Test("priority decides what fills a guarantee, and then services", arguments: [(-1, "a/chat"), (0, "a/job")])
+    func fillOrder(priority: Int, victim: String) {
+        let plan = Self.plan([
+            Self.pod("job", in: "a", on: "n1", consent: "true"),
+            Self.replica("chat", in: "a", on: "n2", priority: priority), Self.pod("new", in: "b"),
+        ])
+        #expect(plan.table.contains("evicts \(victim)"), "\(plan.table)")
+        #expect(plan.warnings.contains("ServiceOutsideGuarantee") == (priority < 0))
+    }
+
     @Test("a borrower gives way before a lower priority within its guarantee")
     func borrowersFirst() {
         let running = [1, 2].map { Self.pod("b\($0)", in: "b", on: "n\($0)", consent: "true") }

@@ -80,6 +80,21 @@ struct SuspensionTests {
         #expect(try await !self.isMarked())
     }
 
+    @Test("the pod that Berth places gets the terms of its start in its status")
+    func recordsTerms() async throws {
+        try await self.cluster.addNode("n1")
+        try await self.cluster.addPod("lent", scheduler: "berth") {
+            $0[path: ["metadata", "annotations", StopCost.consentKey]] = "true"
+        }
+        try await self.cluster.withController(self.cluster.controller(configuration: Self.configuration)) {
+            try await eventually("the condition") {
+                try await self.cluster.pod("lent")[path: ["status", "conditions"]]?.elements.contains {
+                    $0["type"]?.string == "berth.dev/Stoppable" && $0["reason"]?.string == "Stoppable"
+                } == true
+            }
+        }
+    }
+
     @Test("leaves the Job suspended if its user has resumed and suspended it meanwhile")
     func userSuspends() async throws {
         try await self.borrow()

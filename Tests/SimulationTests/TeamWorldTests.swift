@@ -33,7 +33,7 @@ struct TeamWorldTests {
         let (replica, job) = (PodState.replica("chat", gpus: 4, on: "n1"), PodState.gpu("job", count: 8, on: "n2"))
         let finding = Auditor.fault(
             ofTakingBack: replica, for: job, TeamShares(holders: [replica, job], policy: policy))
-        #expect(finding == "replica ml/chat is evicted, although only the jobs of ml borrow")
+        #expect(finding == "ml/chat is evicted, although only later work of ml borrows")
     }
 
     @Test("the auditor wants a protected gang to shrink before a replica is evicted", arguments: [1, 2])

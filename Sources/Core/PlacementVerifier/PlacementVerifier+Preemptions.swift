@@ -49,7 +49,8 @@ extension PlacementVerifier {
             if disruption.isForGuarantee, mayEnd, !pod.stopCost.hasConsent {
                 violations.append(Violation(.victimUntouchable, pod: pod.key))
             }
-            if disruption.isForGuarantee ? pod.priority > lowest && pod.keepsPriorityInTakeBack : pod.priority >= lowest
+            if disruption.isForGuarantee
+                ? pod.priority > lowest && pod.isSparedByLowerPriorities : pod.priority >= lowest
             {
                 violations.append(
                     Violation(.victimNotLower(priority: pod.priority, preemptor: lowest), pod: pod.key))

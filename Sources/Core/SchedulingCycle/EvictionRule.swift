@@ -7,11 +7,11 @@ import SchedulingModel
 struct EvictionRule {
     /// Whether Berth may evict by itself. If not, a fix can still name the pods to evict by hand.
     let mayPreempt: Bool
-    /// Set if the victims must be borrowers: in a take-back, and in a search for the victims of a job that `sparesGuarantees`.
+    /// Set if the victims must be borrowers: in a take-back, and in a search for the victims of work that `sparesGuarantees`.
     var excess: ExcessLedger?
     /// Empty without guarantees.
     let owner: String
-    /// Whether the workload is a job, which evicts no guaranteed work of other teams.
+    /// Whether the workload evicts no guaranteed work of other teams. See `PodState.isOutsideGuarantees`.
     let sparesGuarantees: Bool
     /// The most expensive stop that a fix may propose.
     private var dearestStop = StopCost.Kind.ends
@@ -27,7 +27,7 @@ struct EvictionRule {
         self.movablePriority = .max
         let hasGuarantees: Bool = !rules.policy.guarantees.isEmpty
         self.owner = hasGuarantees ? rules.policy.owner(of: pod) : ""
-        self.sparesGuarantees = hasGuarantees && !pod.outranksGuarantees
+        self.sparesGuarantees = hasGuarantees && !pod.isOutsideGuarantees
     }
 
     /// - Parameter members: The positions of the gang's pending members.
@@ -39,7 +39,7 @@ struct EvictionRule {
         self.movablePriority = priorities.max() ?? 0
         let first: Int? = rules.policy.guarantees.isEmpty ? nil : members.first
         self.owner = first.map { rules.policy.owner(of: pods[$0]) } ?? ""
-        self.sparesGuarantees = first != nil && !members.contains { pods[$0].outranksGuarantees }
+        self.sparesGuarantees = first != nil && !members.allSatisfy { pods[$0].isOutsideGuarantees }
     }
 
     var isTakeBack: Bool { self.excess?.purpose == .takeBack }
@@ -47,14 +47,11 @@ struct EvictionRule {
     /// Whether a victim may have this priority. Except in a take-back, it must be lower than that of every pending pod.
     func outranks(_ priority: Int32) -> Bool { priority < self.lowestPriority || self.isTakeBack }
 
-    /// Whether guarantees allow the eviction of these pods of one workload. A take-back ignores the priority of other teams' jobs.
+    /// Whether guarantees allow the eviction of these pods of one workload. A take-back ignores the priority of borrowers.
     func guaranteesAllow(evicting pods: @autoclosure () -> [PodState]) -> Bool {
         guard let excess, case let pods = pods() else { return true }
         return excess.covers(pods)
-            && !pods.contains {
-                $0.priority > self.lowestPriority
-                    && ($0.keepsPriorityInTakeBack || self.rules.policy.owner(of: $0) == self.owner)
-            }
+            && !pods.contains { $0.priority > self.lowestPriority && $0.isSparedByLowerPriorities }
     }
 
     /// Whether a take-back may evict the minimum of an elastic gang. A gang of a higher priority must borrow even without

@@ -121,7 +121,7 @@ struct PlanningCycle {
                 for tier in queue.takeRound() {
                     self.extraMembers.removeAll()
                     self.reservations.reserve(ahead: priority, in: &self.state)
-                    waiting += self.placed(tier: tier.units)
+                    waiting += self.placed(tier: self.permittingLoans(tier.units))
                 }
                 self.extraMembers.removeAll()
                 self.reservations.reserve(ahead: priority, in: &self.state)
@@ -267,7 +267,7 @@ struct PlanningCycle {
     /// In the order of the decisions.
     mutating func assignments(_ ranks: inout MemberRanks) -> [Assignment] {
         var assignments = self.placedPods.map { self.assignment(of: $0, rank: ranks.rank(of: $0, in: self.snapshot)) }
-        self.markBorrowers(among: &assignments)
+        self.addTerms(to: &assignments)
         return assignments
     }
 

@@ -30,8 +30,8 @@ public struct Plan: Hashable, Sendable {
     package var clearedPlaces: [Assignment] { self.reservations.filter(\.cause.isBeingCleared).flatMap(\.places) }
     /// The owners that have a guarantee or hold devices before this plan, by name. Empty without guarantees.
     package var shares: [GuaranteedShare] = []
-    /// The owners that have waited for their guarantees in vain, each with the highest priority of that work.
-    package var owedOwners: [String: Int] = [:]
+    /// The owners that have waited for their guarantees in vain.
+    package var owedOwners: Set<String> = []
     /// The reservations that are not those of preemptors.
     package var queueReservations: [Reservation] { self.reservations.filter { $0.cause != .preemption } }
     /// The waiting workloads in the order in which they would start. Empty if the plan does not know the time.
@@ -81,6 +81,8 @@ public struct Assignment: Hashable, Sendable {
     package var needsProtection: Bool = false
     /// Whether the pod takes its owner above its guarantee, and may be stopped for that of another.
     package var isAboveGuarantee = false
+    /// What the pod's status must record. Only set if there are guarantees.
+    package var startTerms: StartTerms = .unrecorded
     /// See `RunTime.borrowedUntilSeconds`.
     package var borrowedUntilSeconds: Int64?
 

@@ -254,7 +254,7 @@ struct ScriptedCluster: LoopWorld {
             state.replica = Replica(service: service, isReady: state.node != nil, isSafeToEvict: line.flag("safe"))
         }
         if line.flag("host-port") { state.constraints.hostPorts = [HostPort(port: 9100)] }
-        state.isDaemonOrStaticPod = line.flag("daemon")
+        (state.isDaemonOrStaticPod, state.mayPreempt) = (line.flag("daemon"), !line.flag("never-preempts"))
         if line.flag("repeats") { state.stopCost = StopCost(.noCheckpoints) }
         if let count = try line.count("retries") {
             let lost: Int = try line.count("lost-retries") ?? 0
@@ -279,6 +279,7 @@ struct ScriptedCluster: LoopWorld {
             state: state, uid: "uid-\(self.version)", version: 0, mechanism: line.flag("gated") ? .gate : .binding)
         if line.flag("ordinary") { pod.mechanism = .scheduler }
         if line.flag("extended") { (pod.mechanism, pod.asksExtender) = (.scheduler, true) }
+        if line.flag("recorded") { pod.state.stopCost.startTerms = .stoppable }
         if line.flag("guarded") { self.guarded.insert(state.key) }
         if line.flag("unreachable") { self.unreachablePods.insert(state.key) }
         if line.flag("lingers") { self.lingeringPods.insert(state.key) }
@@ -444,6 +445,7 @@ struct ScriptedCluster: LoopWorld {
             if pod.state.runTime.isStated { pod.state.runTime.startSeconds = self.wallSeconds }
             if let until = assignment.borrowedUntilSeconds { pod.state.runTime.borrowedUntilSeconds = until }
             if assignment.needsProtection { pod.karpenterMark = .ours }
+            pod.state.stopCost.startTerms = assignment.startTerms
             if pod.mechanism == .gate { pod.isPinnedByUs = true }
             self.put(pod)
         case .evict(_, let reason):

@@ -72,12 +72,9 @@ extension Auditor {
             self.checkMark(of: pod, reason, world)
             self.checkWork(of: pod, reason, world)
         case .gangIncomplete, .notStarted, .pinnedWithoutRoom: self.checkWork(of: pod, reason, world)
-        case .aboveGuarantee(let key):
+        case .aboveGuarantee:
             guard !pod.state.stopCost.hasConsent else { return }
-            // Without any guarantee, this pod would preempt the replica at once.
-            let couldPreempt: Bool =
-                world.store.pods[key].map { $0.state.mayPreempt && $0.state.priority > pod.state.priority } ?? false
-            if !couldPreempt, world.now - (self.warnedMillis[pod.uid] ?? world.now) < Self.warningMillis {
+            if world.now - (self.warnedMillis[pod.uid] ?? world.now) < Self.warningMillis {
                 self.checkService(of: pod, reason, world)
             }
             self.checkMark(of: pod, reason, world)

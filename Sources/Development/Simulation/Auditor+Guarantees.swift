@@ -9,23 +9,32 @@ extension Auditor {
     ) -> String? {
         guard !policy.guarantees.isEmpty else { return nil }
         if case .aboveGuarantee(let key) = reason, let claimant = replica.state(of: key) {
-            return Self.fault(ofTakingBack: victim, for: claimant, replica.teamShares(policy))
+            var shares: TeamShares = replica.teamShares(policy)
+            // The claimant may turn its own team's later work into borrowers.
+            for var member in replica.view.pods.values.map(\.state)
+            where member.node == nil && (member.key == key || member.group != nil && member.group == claimant.group) {
+                guard let node = victim.node else { break }
+                member.schedulingPhase = .bound(node)
+                shares.holders.append(member)
+            }
+            return Self.fault(ofTakingBack: victim, for: claimant, shares)
         }
-        guard case .preempted(let key) = reason, let job = replica.pod(key), job.state.isPlainJob, job.mayReserve,
+        guard case .preempted(let key) = reason, let job = replica.pod(key), job.mayReserve,
             policy.owner(of: job.state) != policy.owner(of: victim), victim.usesDevices,
             !replica.teamShares(policy).borrows(victim)
         else { return nil }
-        return "job \(key) evicts \(victim.key) within the guarantee of \(policy.owner(of: victim))"
+        return "\(key) evicts \(victim.key) within the guarantee of \(policy.owner(of: victim))"
     }
 
     /// - Parameter shares: With the victim.
     static func fault(ofTakingBack victim: PodState, for claimant: PodState, _ shares: TeamShares) -> String? {
         let (loser, winner) = (shares.policy.owner(of: victim), shares.policy.owner(of: claimant))
         guard shares.borrows(victim) else { return "\(victim.key) is evicted within the guarantee of \(loser)" }
-        if victim.replica != nil, !victim.stopCost.hasConsent, !shares.borrowsWithoutJobs(victim) {
-            return "replica \(victim.key) is evicted, although only the jobs of \(loser) borrow"
+        guard shares.borrowsInOrder(victim) else {
+            return "\(victim.key) is evicted, although only later work of \(loser) borrows"
         }
-        guard victim.priority > claimant.priority, victim.replica != nil || loser == winner else { return nil }
+        let keepsPlace: Bool = victim.replica != nil && victim.stopCost.startTerms == .unrecorded
+        guard victim.priority > claimant.priority, keepsPlace || loser == winner else { return nil }
         return "\(victim.key) is taken back for \(claimant.key), although its higher priority counts"
     }
 
@@ -33,8 +42,8 @@ extension Auditor {
     func unservedGuarantee(of world: ChaosWorld) -> String? {
         guard world.hasTeams, case let shares = world.teamShares else { return nil }
         let borrowers: [PodState] = shares.holders.filter {
-            $0.isPlainJob && $0.group == nil && $0.succession == .placedByBerth && shares.borrows($0)
-                && !$0.isFirm(among: shares.holders, shares.budgets) && world.store.guards[$0.key] == nil
+            $0.isPlainJob && $0.group == nil && $0.succession == .placedByBerth && shares.certainlyBorrows($0)
+                && world.store.guards[$0.key] == nil
         }
         for pod in world.store.podsByKey.filter(\.observed.mayReserve).map(\.state)
         where pod.schedulingPhase == .pending && pod.group == nil && pod.deviceRequests.map(\.kind) == [.whole] {

@@ -61,7 +61,7 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     case countsJobsFirst
     /// A take-back evicts replicas as if they had consented.
     case takesReplicasFirst
-    /// A job's higher priority counts before guarantees, like that of a service.
+    /// A job's higher priority counts before guarantees, like that of a DaemonSet.
     case ranksJobsAboveGuarantees
     /// A bought machine does not count between the registration of its node and its readiness.
     case forgetsJoiningNodes
@@ -108,8 +108,8 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
         if self == .takesReplicasFirst, pod.state.replica != nil {
             (pod.state.stopCost.hasConsent, pod.state.replica) = (true, nil)
         }
-        if self == .ranksJobsAboveGuarantees, pod.state.stopCost.ownCause == .noCheckpoints {
-            pod.state.stopCost.ownCause = .safeToEvict
+        if self == .ranksJobsAboveGuarantees, pod.state.priority > 0 {
+            pod.state.isDaemonOrStaticPod = true
         }
         if self == .ignoresServices { pod.state.replica = nil }
         if self == .ignoresStopCosts { (pod.state.stopCost, pod.state.jobRetries) = (StopCost(.unstated), nil) }

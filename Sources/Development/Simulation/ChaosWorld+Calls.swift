@@ -97,7 +97,7 @@ extension ChaosWorld {
         switch action.kind {
         case .release(_, let assignment):
             let result = self.store.release(target, to: assignment.node, loanEnd: assignment.borrowedUntilSeconds)
-            if result == .succeeded { self.checkPlacement(assignment, by: index) }
+            if result == .succeeded { self.notePlacement(assignment, by: index) }
             return result
         case .bind(_, let assignment):
             if let pod = self.store.pod(target.key, uid: target.uid)?.observed, pod.state.node == nil,
@@ -108,7 +108,7 @@ extension ChaosWorld {
             let result = self.store.bind(
                 target.key, uid: target.uid, to: assignment.node, isPlacedByBerth: true,
                 loanEnd: assignment.borrowedUntilSeconds)
-            if result == .succeeded { self.checkPlacement(assignment, by: index) }
+            if result == .succeeded { self.notePlacement(assignment, by: index) }
             return result
         case .evict where action.isDryRun:
             var copy = self.store
@@ -124,6 +124,13 @@ extension ChaosWorld {
         case .read:
             return self.store.pods[target.key].map { .found(self.store.devices.imported($0.observed)) } ?? .notFound
         }
+    }
+
+    /// The controller records the terms after it has placed the pod.
+    private mutating func notePlacement(_ assignment: Assignment, by index: Int) {
+        self.checkPlacement(assignment, by: index)
+        guard assignment.startTerms != .unrecorded else { return }
+        self.store.update(assignment.pod) { $0.observed.state.stopCost.startTerms = assignment.startTerms }
     }
 }
 

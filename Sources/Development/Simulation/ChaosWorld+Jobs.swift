@@ -61,7 +61,7 @@ extension ChaosWorld {
             for ordinal in 0..<workload.podCount where self.store.pods[workload.podKey(ordinal)] != nil {
                 self.store.update(workload.podKey(ordinal)) {
                     $0.observed.state.jobRetries = job.retries(of: workload.name)
-                    $0.observed.state.stopCost = workload.stopCost
+                    $0.observed.state.stopCost = workload.stopCost(of: $0.state)
                 }
             }
         }

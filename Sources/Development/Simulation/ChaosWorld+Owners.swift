@@ -113,7 +113,7 @@ extension ChaosWorld {
             $0.state.key != key && workload.owns($0.state.key)
         })
         .sorted(by: { $0.state.key < $1.state.key }) where pod.state.jobRetries != retries {
-            (pod.state.jobRetries, pod.state.stopCost) = (retries, workload.stopCost)
+            (pod.state.jobRetries, pod.state.stopCost) = (retries, workload.stopCost(of: pod.state))
             self.take(.pod(pod), by: index)
         }
     }

@@ -69,6 +69,15 @@ struct SimulatedWorkload {
         return cost
     }
 
+    /// The present cost for one of its pods, with what that has kept since its start.
+    func stopCost(of pod: PodState) -> StopCost {
+        var cost: StopCost = pod.stopCost
+        let present: StopCost = self.stopCost
+        (cost.ownCause, cost.sharedCause) = (present.ownCause, present.sharedCause)
+        (cost.peerLoss, cost.suspension) = (present.peerLoss, present.suspension)
+        return cost
+    }
+
     private var costWithoutConsent: StopCost {
         if self.job?.isKnown == false { return StopCost(.unknownOwner(kind: "Workflow")) }
         let left = self.job?.retries(of: self.name)?.evictionsLeft ?? .max

@@ -32,22 +32,40 @@ struct TeamShares {
         }
     }
 
-    /// Whether the guarantee of the pod's team is too small even for its services and firm work.
-    func borrowsWithoutJobs(_ pod: PodState) -> Bool {
-        let (team, model) = (self.policy.owner(of: pod), self.model(of: pod.node))
-        let first: [PodState] = self.pods(of: team, on: model).filter {
-            $0.fillsGuaranteeFirst(among: self.holders, self.budgets)
+    /// Whether Berth can stop the job, and its team's work of at least its priority exceeds the guarantee.
+    func certainlyBorrows(_ job: PodState) -> Bool {
+        let (team, model) = (self.policy.owner(of: job), self.model(of: job.node))
+        let first: [PodState] = self.pods(of: team, on: model).filter { $0.priority >= job.priority }
+        return !job.isFirm(among: self.holders, self.budgets)
+            && first.cardThousandths > self.guaranteed(to: team, on: model)
+    }
+
+    /// Whether the guarantee of the pod's team is too small even without the work that comes after the pod.
+    func borrowsInOrder(_ pod: PodState) -> Bool {
+        let team: String = self.policy.owner(of: pod)
+        let own: [PodState] = [pod] + self.holders.filter { pod.group != nil && $0.group == pod.group }
+        return Set(own.map { self.model(of: $0.node) }).contains { model in
+            let pods: [PodState] = self.pods(of: team, on: model)
+            let firm: [PodState] = pods.filter { $0.comes(after: pod) && $0.isFirm(among: self.holders, self.budgets) }
+            let first: [PodState] =
+                pods.filter { !$0.comes(after: pod) } + firm.withoutExtraMembers(of: self.groups, self.budgets)
+            return first.cardThousandths > self.guaranteed(to: team, on: model)
         }
-        return first.withoutExtraMembers(of: self.groups, self.budgets).cardThousandths
-            > self.guaranteed(to: team, on: model)
     }
 }
 
 extension PodState {
-    /// Whether the pod is a job's, so that its priority does not count before other teams' guarantees.
     var isPlainJob: Bool {
         self.stopCost.ownCause == .noCheckpoints || self.stopCost.checkpointSeconds != nil
             || !self.runTime.isService && self.stopCost.kind != .serves
+    }
+
+    private var isStoppableReplica: Bool { self.stopCost.kind == .serves && !self.stopCost.hasConsent }
+
+    /// Whether this pod fills their team's guarantee after the other, unless it is firm.
+    fileprivate func comes(after other: PodState) -> Bool {
+        self.priority < other.priority
+            || self.priority == other.priority && other.isStoppableReplica && !self.isStoppableReplica
     }
 }
 
@@ -82,6 +100,6 @@ extension PodState {
     }
 
     func fillsGuaranteeFirst(among pods: [PodState], _ budgets: [DisruptionBudget]) -> Bool {
-        self.stopCost.kind == .serves && !self.stopCost.hasConsent || self.isFirm(among: pods, budgets)
+        self.isStoppableReplica || self.isFirm(among: pods, budgets)
     }
 }

@@ -35,7 +35,8 @@ struct BlockedGuarantee: Sendable {
         let why: String =
             switch self.cause {
             case .notPreemptible: "it is not preemptible"
-            case .higherPriority: "it has a higher priority, and is a service or placed by another scheduler"
+            case .higherPriority:
+                "it has a higher priority, and started before the guarantees or through another scheduler"
             case .doNotDisrupt: "it is marked not to be disrupted"
             case .endsWork: "a stop would end it"
             case .deadline: "its job could miss its activeDeadlineSeconds"

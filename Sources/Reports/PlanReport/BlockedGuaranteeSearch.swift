@@ -105,7 +105,7 @@ struct BlockedGuaranteeSearch {
         var blockers: [Blocker] = []
         for node in nodes where node.thousandths >= size && pod.couldUseDevices(of: node.state) {
             let staying: [Blocker] = node.borrowers.compactMap { other, obstacle in
-                if other.priority > pod.priority, other.keepsPriorityInTakeBack {
+                if other.priority > pod.priority, other.isSparedByLowerPriorities {
                     return (other.key, other.cardThousandths, .higherPriority)
                 }
                 return obstacle.map { ($0.protectedPod, other.cardThousandths, BlockedGuarantee.Cause($0.protection)) }

@@ -42,8 +42,10 @@ extension PlanReport {
             lines.append("  \(who)  capacity reserved on \(AmountText.list(nodes))")
             for disruption in preemption.disruptions { lines.append("      " + Self.text(of: disruption)) }
             if preemption.disruptions.first?.isForGuarantee == true {
-                lines.append(
-                    "      takes back its guarantee, usually after a wait of five minutes and a checkpoint notice")
+                let isService: Bool = preemption.reservations.allSatisfy { self.pod($0.pod)?.servesUsers == true }
+                let time: String =
+                    isService ? " at once" : ", usually after a wait of five minutes and a checkpoint notice"
+                lines.append("      takes back its guarantee" + time)
                 if preemption.victims.compactMap(self.snapshot.podIndex).contains(where: {
                     self.snapshot.pods[$0].replica != nil
                 }) {

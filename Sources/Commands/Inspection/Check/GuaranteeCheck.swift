@@ -5,7 +5,7 @@ import KubernetesClient
 import PlanReport
 import SchedulingModel
 
-/// Finds the services that a take-back may stop, because their namespaces have no guarantee.
+/// Finds the services that a take-back may stop, because their namespaces have no guarantee, or too small a one.
 struct GuaranteeCheck {
     let configuration: BerthConfiguration
 
@@ -20,7 +20,7 @@ struct GuaranteeCheck {
         }
         return CheckResult.Outcome(
             warning.code,
-            "no guarantee covers \(AmountText.list(warning.objects)), so a take-back may evict every replica",
-            remedy: "add the namespace to queue.guarantees, or annotate the pods with \(StopCost.consentKey): \"true\"")
+            PlanWarning.risk(ofServices: warning.objects),
+            remedy: "\(PlanWarning.remedyForServices), or annotate the pods with \(StopCost.consentKey): \"true\"")
     }
 }

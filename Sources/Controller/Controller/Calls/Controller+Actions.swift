@@ -69,6 +69,7 @@ extension Controller {
             {
                 self.reporting.events.append(ClusterEvent(endingOnSpot: target, pod.stopCost, assignment.node))
             }
+            self.record(assignment.startTerms, of: target)
             if assignment.isAboveGuarantee { self.reporting.events.append(ClusterEvent(aboveGuarantee: target)) }
             guard let created = self.loop.pod(action.target.key)?.state.creationSeconds, created > 0 else { return }
             self.metrics.observe(.placementTime, [action.kind.title], Double(max(0, Timestamp.seconds - created)))

@@ -113,6 +113,8 @@ extension EvictionReason {
         case .overran(let holder):
             "evicted for \(audience.name("pod", holder)): its workload borrowed reserved capacity, which is needed now "
                 + "(see berth.dev/borrowed-until)"
+        case .aboveGuarantee(let holder) where audience == .tenant(of: holder.namespace):
+            "pod \(holder) of the same namespace comes first in its guarantee"
         case .aboveGuarantee(let holder):
             "its namespace holds more GPUs than its guarantee, and "
                 + "\(audience.name(ofNamespace: holder.namespace)) needs its own back"

@@ -10,14 +10,14 @@ extension ClusterView {
             let victims: Set<PodKey> = Set(preemption.victims)
             let isDue: Bool =
                 preemption.disruptions.first?.isForGuarantee == true
-                ? self.areBorrowers(victims, for: .takeBack, after: chosen)
+                ? self.areBorrowers(victims, for: .takeBack, after: chosen, beside: preemption.reservations)
                 : self.sparesGuarantees(evicting: victims, for: preemption.reservations.map(\.pod), after: chosen)
             if isDue { chosen.formUnion(preemption.victims) }
             return isDue
         }
     }
 
-    /// Whether a preemption is for a service, or evicts only the preemptor's own team and borrowers.
+    /// Whether a preemption is outside the guarantees, or evicts only the preemptor's own team and borrowers.
     func sparesGuarantees(
         evicting victims: @autoclosure () -> Set<PodKey>, for preemptors: [PodKey], after earlier: Set<PodKey> = []
     ) -> Bool {
@@ -26,7 +26,7 @@ extension ClusterView {
             return true
         }
         let members: [ObservedPod] = self.gangs.gang(of: first.state).map(self.stayingMembers) ?? [first]
-        guard !members.contains(where: \.state.outranksGuarantees) else { return true }
+        guard !members.allSatisfy(\.state.isOutsideGuarantees) else { return true }
         let (team, victims) = (policy.owner(of: first.state), victims())
         return !victims.contains { self.pods[$0].map { policy.mayGuarantee($0.state, against: team) } ?? false }
             || self.areBorrowers(victims, for: .preemption(by: team), after: earlier)
@@ -34,10 +34,13 @@ extension ClusterView {
 
     /// Whether the pods' owners certainly borrow enough to lose them all. Other work may have ended since the plan.
     ///
-    /// - Parameter earlier: The victims of other evictions that are about to begin.
+    /// - Parameters:
+    ///   - earlier: The victims of other evictions that are about to begin.
+    ///   - claimants: The places for which a take-back is. Their pods may turn their own team's work into borrowers.
     /// - Complexity: O(pods).
     func areBorrowers(
-        _ victims: Set<PodKey>, for purpose: ExcessLedger.Purpose, after earlier: Set<PodKey> = []
+        _ victims: Set<PodKey>, for purpose: ExcessLedger.Purpose, after earlier: Set<PodKey> = [],
+        beside claimants: [Assignment] = []
     ) -> Bool {
         let policy: QueuePolicy = self.configuration.planner.queue
         let owners: Set<String> = Set(victims.compactMap { self.pods[$0].map { policy.owner(of: $0.state) } })
@@ -57,9 +60,14 @@ extension ClusterView {
             case .evict, .place, .gone: return nil
             }
         }
+        let coming: [PodState] = claimants.compactMap { place in
+            guard var state = self.pods[place.pod]?.state, state.node == nil else { return nil }
+            state.schedulingPhase = .bound(place.node)
+            return state
+        }
         return !holders.isEmpty
             && ExcessLedger.allows(
-                evicting: victims, for: purpose, among: holders, self.gangs, budgets: self.budgets,
+                evicting: victims, for: purpose, among: holders + coming, self.gangs, budgets: self.budgets,
                 GPUModels(policy, nodes: self.nodes.values), policy)
     }
 }

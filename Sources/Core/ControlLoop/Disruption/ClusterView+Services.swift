@@ -168,8 +168,7 @@ extension ClusterView {
     /// Whether the pod is a ready replica that is moved, or taken back without its consent.
     func mustKeepService(of pod: PodState, _ reason: EvictionReason) -> Bool {
         guard pod.replica?.isReady == true else { return false }
-        guard case .aboveGuarantee(let holder) = reason else { return reason.needsNotice }
-        // A higher priority could preempt the replica at once.
-        return !pod.stopCost.hasConsent && self.pods[holder]?.state.priority ?? .min <= pod.priority
+        guard case .aboveGuarantee = reason else { return reason.needsNotice }
+        return !pod.stopCost.hasConsent
     }
 }

@@ -43,6 +43,11 @@ extension Disruption {
         func isNominated(_ holder: PodKey) -> Bool {
             holds.nominations[holder] != nil && view.pods[holder]?.state.node == nil
         }
+        func places(of holder: PodKey) -> [Assignment] {
+            let members: [PodKey] =
+                view.gang(of: holder).map { view.stayingMembers(of: $0).map(\.state.key) } ?? [holder]
+            return members.compactMap { key in holds.nominations[key].map { Assignment(pod: key, node: $0) } }
+        }
         // A failed call is repeated for one pod, but all victims count.
         func victims(of reason: EvictionReason) -> Set<PodKey> {
             Set(view.decisions.evictions.filter { $0.value == reason }.keys)
@@ -61,7 +66,9 @@ extension Disruption {
                     && view.sparesGuarantees(evicting: victims(of: .preempted(for: holder)), for: [holder])
             case .overran(let holder): isNominated(holder)
             case .aboveGuarantee(let holder):
-                isNominated(holder) && view.areBorrowers(victims(of: .aboveGuarantee(for: holder)), for: .takeBack)
+                isNominated(holder)
+                    && view.areBorrowers(
+                        victims(of: .aboveGuarantee(for: holder)), for: .takeBack, beside: places(of: holder))
             case .interrupted(let node), .gangMoves(_, let node): view.isTaken(node)
             case .leavesSpot: !view.launches.market.reclaiming.isEmpty
             case .moved: self.room != nil

@@ -181,12 +181,9 @@ extension Disruption.Wave {
 
     /// Whether a job among the pods gets time for a checkpoint. Services need none.
     func givesNotice(_ move: Move?, _ view: ClusterView) -> Bool {
-        // A replica would get the GPUs of lower priorities at once without guarantees, so it waits for no checkpoint.
-        let isForService: Bool = self.pods.allSatisfy { key, reason in
-            guard case .aboveGuarantee(let holder) = reason, let replica = view.pods[holder]?.state else {
-                return false
-            }
-            return replica.replica != nil && view.pods[key]?.state.priority ?? .max < replica.priority
+        // A service gets its guarantee at once, so it waits for no checkpoint.
+        let isForService: Bool = self.pods.values.allSatisfy { reason in
+            if case .aboveGuarantee(let holder) = reason { view.pods[holder]?.state.servesUsers == true } else { false }
         }
         let replaces: Bool = [.cheaperNodes, .drift].contains(move?.purpose)
         return self.pods.values.contains(where: \.needsNotice) && !isForService

@@ -170,7 +170,7 @@ struct Backlog: Sendable {
                 return (form.priority != top || mayTakeBack)
                     && shares.guarantees(
                         count * entry.ticket.thousandths, to: entry.ticket.owner,
-                        beforeJobs: entry.ticket.goesBeforeJobs)
+                        from: entry.ticket.rank)
             }
         }.map(\.1.workload)
         for workload in taken { self.remove(workload) }

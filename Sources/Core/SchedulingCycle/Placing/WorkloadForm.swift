@@ -34,7 +34,8 @@ struct WorkloadForm: Hashable, Sendable {
     private let owner: String?
     private let yieldsToGuarantees: Bool
     private let goesBeforeJobs: Bool
-    private let outranksGuarantees: Bool
+    private let servesUsers: Bool
+    private let isOutsideGuarantees: Bool
     /// The gang's only group, without its name.
     private var group: PodGroup?
     /// The workload itself, if the other properties do not describe it fully.
@@ -52,7 +53,8 @@ struct WorkloadForm: Hashable, Sendable {
         self.owner = policy.guarantees.isEmpty ? nil : policy.owner(of: first)
         self.yieldsToGuarantees = self.owner != nil && first.yieldsToGuarantees
         self.goesBeforeJobs = self.owner != nil && first.goesBeforeJobs
-        self.outranksGuarantees = self.owner != nil && first.outranksGuarantees
+        self.servesUsers = self.owner != nil && first.servesUsers
+        self.isOutsideGuarantees = self.owner != nil && first.isOutsideGuarantees
         var groups: [PodGroup] = []
         if case .gang(let gang) = workload { groups = directory.gangs.groups(of: gang) }
         let isFlat = groups.count <= 1 && !groups.contains { directory.hasBoundMembers($0.key) }

@@ -128,14 +128,15 @@ extension PlanningCycle {
         self.reservations.looking(at: &self.state) { PreemptionSearch.fits(unit.subject, on: &$0, among: nodes) }
     }
 
-    private func waitsForPurchase(_ unit: DemandUnit, sparing victims: [VictimUnit]) -> Bool {
+    /// - Parameter areOwn: Whether a take-back would stop work of the unit's own team.
+    func waitsForPurchase(_ unit: DemandUnit, sparing victims: [VictimUnit], areOwn: Bool = false) -> Bool {
         guard let allowed = self.configuration.podsThatMayEndWork, self.preemptsByOwnRules(for: unit) else {
             return false
         }
         let pods: [PodState] = self.snapshot.pods
         return unit.pods.contains { self.state.node(of: $0) == nil && !allowed.contains(pods[$0].key) }
             && victims.contains {
-                $0.pods.contains { pods[$0].stopCost.kind == .ends && !pods[$0].stopCost.hasConsent }
+                areOwn || $0.pods.contains { pods[$0].stopCost.kind == .ends && !pods[$0].stopCost.hasConsent }
             }
     }
 

@@ -34,7 +34,7 @@ extension PlanningCycle {
 
     private func hasStarted(_ unit: DemandUnit) -> Bool { unit.pods.allSatisfy { self.state.node(of: $0) != nil } }
 
-    private func isBoundByGuarantees(_ unit: DemandUnit) -> Bool {
+    func isBoundByGuarantees(_ unit: DemandUnit) -> Bool {
         unit.ticket.thousandths > 0 && !self.isForeign(unit) && !self.hasStarted(unit)
             && !self.membersBelowMinimum(of: unit).contains(where: \.usesDevices)
     }

@@ -22,7 +22,7 @@ extension PlanningCycle {
         self.guarantees.claimants = claimants
         let lowest: [(key: String, value: Int)] = Array(
             claimants.lowestPriorities.sorted { $0.value < $1.value }.prefix(2))
-        func yields(_ unit: DemandUnit) -> Bool { !unit.ticket.outranksGuarantees && !self.isForeign(unit) }
+        func yields(_ unit: DemandUnit) -> Bool { !unit.ticket.isOutsideGuarantees && !self.isForeign(unit) }
         let first: DemandUnit? = units.first { unit in
             lowest.contains { $0.key != unit.ticket.owner && $0.value < unit.priority } && yields(unit)
         }

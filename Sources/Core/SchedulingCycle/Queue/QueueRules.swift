@@ -27,8 +27,8 @@ package struct QueueRules: Sendable {
         guard !self.policy.guarantees.isEmpty, self.preempts, ticket.mayPreempt, ticket.standing != .awaitsNewNode,
             ticket.thousandths > 0, self.policy.guarantees[ticket.owner] != nil
         else { return nil }
-        // A dry run shows what a workload that is not submitted yet would do.
-        return ticket.sinceSeconds == .max
+        // A service does not wait. A dry run shows what a workload that is not submitted yet would do.
+        return ticket.sinceSeconds == .max || ticket.isService
             ? 0
             : ticket.sinceSeconds.addingSaturated(
                 min(self.policy.takeBackSeconds, self.policy.reserveAfterSeconds ?? .max))
@@ -37,7 +37,7 @@ package struct QueueRules: Sendable {
     /// Whether a guaranteed job leaves another workload of its priority the nodes that this has reserved.
     func waits(_ job: QueueTicket, behind holder: QueueTicket) -> Bool {
         job.owner == holder.owner && holder.sinceSeconds < job.sinceSeconds && self.cause(for: holder) == .longWait
-            && !job.outranksGuarantees && job.standing != .resumes
+            && !job.isService && job.standing != .resumes
     }
 
     /// The next time at which the workload gains a right by waiting.

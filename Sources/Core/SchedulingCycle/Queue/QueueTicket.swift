@@ -14,10 +14,12 @@ struct QueueTicket: Hashable, Sendable {
     private(set) var sinceSeconds = Int64.max
     private(set) var standing = QueueStanding.waiting
     private(set) var mayPreempt = true
-    /// See `PodState.goesBeforeJobs`. False without guarantees.
-    let goesBeforeJobs: Bool
-    /// See `PodState.outranksGuarantees`. False without guarantees.
-    let outranksGuarantees: Bool
+    /// The workload's claim on its team's guarantee. Being firm gives none before the start. Unused without guarantees.
+    private(set) var rank: FillRank = .firm
+    /// See `PodState.servesUsers`. False without guarantees.
+    private(set) var isService: Bool = false
+    /// See `PodState.isOutsideGuarantees`. False without guarantees.
+    private(set) var isOutsideGuarantees: Bool = false
     /// Set if the workload replaces a lost replica.
     private(set) var loss: Replica.Loss?
     /// Nil if the workload is not small, is a service, or if the order is not `fair`.
@@ -31,8 +33,12 @@ struct QueueTicket: Hashable, Sendable {
     ///   - hasLostMembers: Whether other members of their gang run, but fewer than its declared minimum.
     init(_ pods: some Collection<PodState>, hasLostMembers: Bool = false, _ policy: QueuePolicy) {
         if hasLostMembers { self.standing = .resumes }
-        self.goesBeforeJobs = !policy.guarantees.isEmpty && pods.allSatisfy(\.goesBeforeJobs)
-        self.outranksGuarantees = !policy.guarantees.isEmpty && pods.contains(where: \.outranksGuarantees)
+        if !policy.guarantees.isEmpty {
+            self.rank = FillRank(
+                priority: pods.lazy.map(\.priority).min() ?? 0, isService: pods.allSatisfy(\.goesBeforeJobs))
+            self.isService = pods.allSatisfy(\.servesUsers)
+            self.isOutsideGuarantees = pods.allSatisfy(\.isOutsideGuarantees)
+        }
         let isFair = policy.order == .fair
         // Without a label only the namespace counts, which is quicker to compare.
         let hasLabel: Bool = policy.ownerLabel != nil

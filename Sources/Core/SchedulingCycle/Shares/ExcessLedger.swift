@@ -8,7 +8,7 @@ package struct ExcessLedger {
     package enum Purpose: Hashable, Sendable {
         /// The owner must exceed its guarantee even if only its largest victim stays.
         case takeBack
-        /// A job preempts other teams' work. A team keeps its guarantee, unless each victim alone exceeds that.
+        /// A higher priority preempts other teams' work. A team keeps its guarantee, unless each victim alone exceeds that.
         case preemption(by: String)
     }
 
@@ -35,11 +35,12 @@ package struct ExcessLedger {
     }
 
     let purpose: Purpose
+    /// Whether a waiting workload counts as running, and so takes its owner above the guarantee.
+    var isEnlarged: Bool = false
     private let policy: QueuePolicy
     private let models: GPUModels
-    private var accounts: [Holder: Account] = [:]
-    /// For the owners whose services and firm work are above the guarantee even without their other jobs.
-    private var firstAccounts: [Holder: Account] = [:]
+    /// An account for each rank whose work exceeds the guarantee together with that of the higher ranks.
+    private var accounts: [Holder: [FillRank: Account]] = [:]
     private var firmPods: Set<PodKey> = []
     private var takenByGang: [Int: [Holder: Int]] = [:]
 
@@ -51,9 +52,11 @@ package struct ExcessLedger {
             self.firmPods.formUnion(shares.firmPods)
             for share in shares.all where share.borrowed > 0 {
                 let holder: Holder = Holder(owner: share.owner, model: share.model)
-                self.accounts[holder] = Account(excess: share.borrowed, guaranteed: share.guaranteed)
-                let excess: Int = shares.heldFirst(by: share.owner) - share.guaranteed
-                if excess > 0 { self.firstAccounts[holder] = Account(excess: excess, guaranteed: share.guaranteed) }
+                for rank in (shares.thousandthsByRank[share.owner] ?? [:]).keys + [FillRank.firm] {
+                    let excess: Int = shares.held(by: share.owner, from: rank) - share.guaranteed
+                    guard excess > 0 else { continue }
+                    self.accounts[holder, default: [:]][rank] = Account(excess: excess, guaranteed: share.guaranteed)
+                }
             }
         }
     }
@@ -64,8 +67,7 @@ package struct ExcessLedger {
     func covers(_ pods: [PodState]) -> Bool {
         guard self.purpose != .takeBack || pods.allSatisfy(\.yieldsToGuarantees) else { return false }
         if self.isExempt(pods) { return true }
-        let accounts: [Holder: Account] = pods.contains(where: self.fillsFirst) ? self.firstAccounts : self.accounts
-        return pods.contains { $0.usesDevices && accounts[self.holder(of: $0)] != nil }
+        return self.parts(of: pods).contains { self.accounts[$0.key]?[$0.value.rank] != nil }
     }
 
     /// Counts the pods of one unit, unless their owner would lose more than it must. A gang on several models borrows if
@@ -74,17 +76,15 @@ package struct ExcessLedger {
     /// - Parameter gang: Their gang if it is evicted as a whole, and counted in several calls.
     mutating func spend(_ pods: [PodState], of gang: Int? = nil) -> Bool {
         if self.isExempt(pods) { return true }
-        var sizes: [Holder: Int] = [:]
-        for pod in pods where pod.usesDevices { sizes[self.holder(of: pod), default: 0] += pod.cardThousandths }
+        let parts: [Holder: Part] = self.parts(of: pods)
         // A member without devices frees nothing that could be guaranteed.
-        guard !sizes.isEmpty else { return true }
+        guard !parts.isEmpty else { return true }
         var (after, isBorrower) = (self, false)
-        let isFirst: Bool = pods.contains(where: self.fillsFirst)
-        for (holder, size) in sizes {
+        for (holder, (size, rank)) in parts {
             let whole: Int = size + (gang.flatMap { self.takenByGang[$0]?[holder] } ?? 0)
-            var borrows: Bool = after.accounts[holder]?.spend(size, of: whole, for: self.purpose) ?? false
-            if isFirst, after.firstAccounts[holder]?.spend(size, of: whole, for: self.purpose) != true {
-                borrows = false
+            var borrows: Bool = self.accounts[holder]?[rank] != nil
+            for lower in (self.accounts[holder] ?? [:]).keys where lower <= rank {
+                if after.accounts[holder]?[lower]?.spend(size, of: whole, for: self.purpose) != true { borrows = false }
             }
             if let gang { after.takenByGang[gang, default: [:]][holder] = whole }
             isBorrower = isBorrower || borrows
@@ -98,35 +98,36 @@ package struct ExcessLedger {
         return !pods.contains { self.policy.mayGuarantee($0, against: team) }
     }
 
-    private func holder(of pod: PodState) -> Holder {
-        Holder(owner: self.policy.owner(of: pod), model: self.models[pod.node])
-    }
+    /// What pods that stop together hold of one model, and the highest of their ranks.
+    private typealias Part = (thousandths: Int, rank: FillRank)
 
-    /// Whether the pod borrows only if its owner's guarantee is too small even without the stoppable jobs.
-    private func fillsFirst(_ pod: PodState) -> Bool {
-        pod.yieldsAfterJobs
-            || self.purpose != .takeBack && pod.usesDevices
-                && (!pod.yieldsToGuarantees && !pod.isBriefJob || self.firmPods.contains(pod.key))
+    private func parts(of pods: [PodState]) -> [Holder: Part] {
+        var parts: [Holder: Part] = [:]
+        for pod in pods where pod.usesDevices {
+            let holder: Holder = Holder(owner: self.policy.owner(of: pod), model: self.models[pod.node])
+            let rank: FillRank = self.firmPods.contains(pod.key) ? .firm : pod.fillRank
+            let known: Part = parts[holder] ?? (0, rank)
+            parts[holder] = (known.thousandths + pod.cardThousandths, max(known.rank, rank))
+        }
+        return parts
     }
 }
 
 extension ExcessLedger {
     /// Whether the victims of a planned eviction are still borrowers.
     ///
-    /// - Parameter holders: The pods of their owners that have a node, with the victims.
+    /// - Parameter holders: The pods of their owners that have a node, with the victims. In a take-back, also the pods
+    ///   for which it is, on their future nodes.
     package static func allows(
         evicting victims: Set<PodKey>, for purpose: Purpose, among holders: [PodState], _ gangs: GangDirectory,
         budgets: [DisruptionBudget], _ models: GPUModels, _ policy: QueuePolicy
     ) -> Bool {
         let leaving: [PodState] = holders.filter { victims.contains($0.key) }
-        var firm: [PodState] = []
-        if purpose != .takeBack || leaving.contains(where: \.yieldsAfterJobs) {
-            let rule: TakeBackRule = TakeBackRule(
-                .always, budgets: budgets, podCountByJob: OwnerShares(policy, of: holders).podCountByJob)
-            firm = rule.firmPods(
-                holders.indices, in: holders, gang: { gangs.gang(of: holders[$0]) }, group: { gangs.groups[$0] }
-            ).keys.map { holders[$0] }
-        }
+        let rule: TakeBackRule = TakeBackRule(
+            .always, budgets: budgets, podCountByJob: OwnerShares(policy, of: holders).podCountByJob)
+        let firm: [PodState] = rule.firmPods(
+            holders.indices, in: holders, gang: { gangs.gang(of: holders[$0]) }, group: { gangs.groups[$0] }
+        ).keys.map { holders[$0] }
         let shares: [OwnerShares] = models.all.map { model in
             var shares: OwnerShares = OwnerShares(
                 models.policy, of: holders.filter { models[$0.node] == model }, model: model)

@@ -6,17 +6,22 @@ extension OwnerShares {
 
     /// Whether the owner stays within its guarantee if it gets this much more.
     ///
-    /// - Parameter beforeJobs: Whether the jobs that Berth can stop do not count.
-    func guarantees(_ thousandths: Int, to owner: String, beforeJobs: Bool = false) -> Bool {
+    /// - Parameter rank: Work of a lower rank does not count, because it would become the borrower.
+    func guarantees(_ thousandths: Int, to owner: String, from rank: FillRank? = nil) -> Bool {
         thousandths > 0
-            && (beforeJobs ? self.heldFirst(by: owner) : self.held(by: owner)) + thousandths
+            && (rank.map { self.held(by: owner, from: $0) } ?? self.held(by: owner)) + thousandths
                 <= self.guarantee(of: owner)
+    }
+
+    /// What the owner's work of this rank and of higher ones holds.
+    func held(by owner: String, from rank: FillRank) -> Int {
+        (self.thousandthsByRank[owner] ?? [:]).reduce(self.held(by: owner)) { $0 - ($1.key < rank ? $1.value : 0) }
     }
 
     /// What is guaranteed to nobody.
     func unguaranteed(of total: Int) -> Int { max(0, total - 1000 * self.guaranteeByOwner.values.reduce(0, +)) }
 
-    /// What fills the owner's guarantee first: its services, and the work that Berth cannot stop. Only the rest borrows.
+    /// What the owner's services and firm work hold. More firm work must fit beside them, or it would make a service borrow.
     func heldFirst(by owner: String) -> Int {
         self.firmThousandthsByOwner[owner, default: 0] + self.servingThousandthsByOwner[owner, default: 0]
     }

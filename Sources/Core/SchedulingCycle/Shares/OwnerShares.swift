@@ -9,8 +9,10 @@ struct OwnerShares: Sendable {
     private(set) var thousandthsByOwner: [String: Int] = [:]
     /// The part that Berth cannot take back. Only counted if there are guarantees.
     private(set) var firmThousandthsByOwner: [String: Int] = [:]
-    /// The part that services hold and Berth could take back. It fills a guarantee before the jobs do.
+    /// The part that services hold and Berth could take back. Only counted if there are guarantees.
     private(set) var servingThousandthsByOwner: [String: Int] = [:]
+    /// The part that is not firm. Only counted if there are guarantees.
+    private(set) var thousandthsByRank: [String: [FillRank: Int]] = [:]
     /// The placed pods of the Jobs with limited retries. Only counted if there are guarantees.
     private(set) var podCountByJob: [ControllerKey: Int] = [:]
     /// The number of each owner's pods that wait for devices.
@@ -54,35 +56,35 @@ struct OwnerShares: Sendable {
     /// Adds or removes a pod, whether or not it has a node yet.
     mutating func count(placed pod: PodState, sign: Int) {
         guard self.policy.order == .fair else { return }
-        // The job for which Kueue has reserved nodes may be stoppable, so no replica yields in its place.
-        self.add(
-            sign * pod.cardThousandths, to: self.policy.owner(of: pod),
-            isFirm: !self.policy.guarantees.isEmpty && !pod.yieldsToGuarantees && !pod.isBriefJob
-                && pod.standIn?.cause != .admitted)
+        let (size, owner) = (sign * pod.cardThousandths, self.policy.owner(of: pod))
         self.small.count(pod, sign: sign)
+        guard !self.policy.guarantees.isEmpty else { return self.add(size, to: owner) }
+        let rank: FillRank = pod.fillRank
+        self.add(size, to: owner, at: rank)
         self.countIfAwaited(pod, sign: -sign)
-        if !self.policy.guarantees.isEmpty, pod.yieldsAfterJobs {
-            self.servingThousandthsByOwner.add(sign * pod.cardThousandths, to: self.policy.owner(of: pod))
-        }
-        if !self.policy.guarantees.isEmpty, pod.lacksRetries(amongPodCount: .max / 2) {
-            self.podCountByJob.add(sign, to: pod.controller)
-        }
+        if rank != .firm, pod.yieldsAfterJobs { self.servingThousandthsByOwner.add(size, to: owner) }
+        if pod.lacksRetries(amongPodCount: .max / 2) { self.podCountByJob.add(sign, to: pod.controller) }
     }
 
     /// Notes that Berth cannot take back the devices of a counted pod, although the pod itself would allow that.
     mutating func countAsFirm(_ pod: PodState) {
-        guard pod.yieldsToGuarantees, !pod.isBriefJob, !pod.isTerminating else { return }
+        guard pod.yieldsToGuarantees, !pod.isBriefJob, !pod.isTerminating, case let rank = pod.fillRank, rank != .firm
+        else { return }
+        let (size, owner) = (pod.cardThousandths, self.policy.owner(of: pod))
         self.firmPods.insert(pod.key)
-        self.firmThousandthsByOwner.add(pod.cardThousandths, to: self.policy.owner(of: pod))
-        if pod.yieldsAfterJobs {
-            self.servingThousandthsByOwner.add(-pod.cardThousandths, to: self.policy.owner(of: pod))
-        }
+        self.add(-size, to: owner, at: rank)
+        self.add(size, to: owner, at: .firm)
+        if pod.yieldsAfterJobs { self.servingThousandthsByOwner.add(-size, to: owner) }
     }
 
-    mutating func add(_ thousandths: Int, to owner: String, isFirm: Bool = false) {
+    mutating func add(_ thousandths: Int, to owner: String, at rank: FillRank? = nil) {
         guard thousandths != 0 else { return }
         self.thousandthsByOwner.add(thousandths, to: owner)
-        if isFirm { self.firmThousandthsByOwner.add(thousandths, to: owner) }
+        if rank == .firm {
+            self.firmThousandthsByOwner.add(thousandths, to: owner)
+        } else if let rank {
+            self.thousandthsByRank[owner, default: [:]].add(thousandths, to: rank)
+        }
     }
 
     var withoutSpares: OwnerShares { self.spares.reduce(into: self) { $0.count($1, sign: -1) } }

@@ -7,7 +7,7 @@ struct GuaranteeRecord {
     struct Search: Hashable {
         let workload: WorkloadKey
         let owner: String
-        let priority: Int
+        let rank: FillRank
         let nodes: NodeBitset?
     }
 
@@ -24,8 +24,8 @@ struct GuaranteeRecord {
     var queuedThousandths: [String?: [String: Int]] = [:]
     /// The searches for which the borrowers are too few.
     var hopeless: Set<Search> = []
-    /// The owners with guaranteed work that may evict borrowers by now, but found no victims, and its highest priority.
-    var owedOwners: [String: Int] = [:]
+    /// The owners with guaranteed work that may evict borrowers by now, but found no victims.
+    var owedOwners: Set<String> = []
     /// The running pods of `countingFirmPods`. Nil until first needed.
     var firmPods: [Int]?
     var surgeThousandths: [Rollout: Int] = [:]
@@ -62,7 +62,7 @@ extension PlanningCycle {
         var shares: [OwnerShares] = self.sharesOfEachModel()
         // Services fill a guarantee before jobs. Among each, those with reserved nodes keep their place.
         let stages: [Int: [DemandUnit]] = Dictionary(grouping: own) {
-            $0.isBegun ? 0 : ($0.ticket.goesBeforeJobs ? 1 : 3) + ($0.isNominated ? 0 : 1)
+            $0.isBegun ? 0 : ($0.ticket.isService ? 1 : 3) + ($0.isNominated ? 0 : 1)
         }
         for (_, stage) in stages.sorted(by: { $0.key < $1.key }) {
             self.sharesAfterPreemption().offer(stage.filter { !self.isResuming($0) }) { unit in
@@ -76,10 +76,8 @@ extension PlanningCycle {
                     self.giveGuaranteedTurn(to: unit)
                     return false
                 }
-                guard hasStarted || self.makeRoom(forGuaranteed: unit, on: choices) else {
-                    if self.isTakeBackDue(for: unit) {
-                        self.guarantees.owedOwners.merge([unit.ticket.owner: unit.priority], uniquingKeysWith: max)
-                    }
+                guard hasStarted || self.makeRoom(forGuaranteed: unit, on: choices, shares) else {
+                    if self.isTakeBackDue(for: unit) { self.guarantees.owedOwners.insert(unit.ticket.owner) }
                     if open == nil { self.keepGuaranteedTurn(of: unit, shares) }
                     return false
                 }
@@ -137,11 +135,11 @@ extension PlanningCycle {
         return self.isGuaranteed(size, for: unit.ticket, shares)
     }
 
-    /// Whether the ticket's owner can hold this much more within its guarantee. A service may displace stoppable jobs.
+    /// Whether the ticket's owner can hold this much more within its guarantee. It may displace work of a lower rank.
     mutating func isGuaranteed(_ thousandths: Int, for ticket: QueueTicket, _ shares: OwnerShares) -> Bool {
         if shares.guarantees(thousandths, to: ticket.owner) { return true }
-        return ticket.goesBeforeJobs && shares.guarantees(thousandths, to: ticket.owner, beforeJobs: true)
-            && self.countingFirmPods(in: shares).guarantees(thousandths, to: ticket.owner, beforeJobs: true)
+        return shares.guarantees(thousandths, to: ticket.owner, from: ticket.rank)
+            && self.countingFirmPods(in: shares).guarantees(thousandths, to: ticket.owner, from: ticket.rank)
     }
 
     /// The part of the owner's share for which machines are coming. If the unit took it, they would stay empty.
@@ -184,12 +182,19 @@ extension PlanningCycle {
         return choices.contains { self.start(unit, on: $0) }
     }
 
-    private mutating func makeRoom(forGuaranteed unit: DemandUnit, on choices: [NodeBitset?]) -> Bool {
+    private mutating func makeRoom(
+        forGuaranteed unit: DemandUnit, on choices: [NodeBitset?], _ shares: [OwnerShares]
+    ) -> Bool {
         if !choices.contains(nil), !self.explainIfNothingFits(unit) {
             let detail: String =
                 "the free GPUs are reserved for its team's earlier work, or of a model beyond its guarantee"
             self.explainer.note(
                 unit.pods, Diagnosis.Explanation(reason: .nodesReserved, evidence: Evidence(detail: detail)))
+        }
+        // A job whose team has its guarantee already needs no more than its priority, if that finds victims.
+        let size: Int = self.leastThousandths(of: unit)
+        guard unit.ticket.isService || shares.contains(where: { $0.guarantees(size, to: unit.ticket.owner) }) else {
+            return choices.contains { self.preempt(for: unit, on: $0) } || self.takeBack(for: unit, on: choices)
         }
         // Lower priorities may be within their own guarantees, so borrowers go first.
         return self.takeBack(for: unit, on: choices) || choices.contains { self.preempt(for: unit, on: $0) }
@@ -238,7 +243,7 @@ extension PlanningCycle {
         return PreemptionSearch.fits(unit.subject, on: &self.state, among: open)
     }
 
-    /// The rule for a preemption. Of other teams' work, a job evicts only what borrows.
+    /// The rule for a preemption. Of other teams' work, it evicts only what borrows.
     mutating func sparingGuarantees(_ rule: EvictionRule, _ unit: DemandUnit) -> EvictionRule {
         guard rule.sparesGuarantees, self.preemptsByOwnRules(for: unit) else { return rule }
         var rule: EvictionRule = rule
@@ -257,30 +262,5 @@ extension PlanningCycle {
             minimum < unit.pods.count, self.obstacleToRecall(of: unit, [:]) == nil
         else { return unit.ticket.thousandths }
         return unit.pods.map { self.snapshot.pods[$0].cardThousandths }.sorted().suffix(minimum).reduce(0, +)
-    }
-
-    /// Sets `isAboveGuarantee`.
-    ///
-    /// - Parameter assignments: Those of `placedPods`.
-    mutating func markBorrowers(among assignments: inout [Assignment]) {
-        guard !self.rules.policy.guarantees.isEmpty, !assignments.isEmpty else { return }
-        var gangs: Set<Int> = []
-        for scope in self.scopes() {
-            var shares: OwnerShares = self.sharesBeforePlan(in: scope)
-            for (index, pod) in self.placedPods.enumerated() where self.runs(pod, on: scope.model) {
-                let state = self.snapshot.pods[pod]
-                defer { shares.count(placed: state, sign: 1) }
-                guard state.usesDevices, state.yieldsToGuarantees,
-                    !shares.guarantees(
-                        state.cardThousandths, to: self.rules.policy.owner(of: state), beforeJobs: state.goesBeforeJobs)
-                else { continue }
-                assignments[index].isAboveGuarantee = true
-                gangs.insert(self.state.groups.topGroupByPod[pod])
-            }
-        }
-        gangs.remove(-1)
-        for (index, pod) in self.placedPods.enumerated() where gangs.contains(self.state.groups.topGroupByPod[pod]) {
-            assignments[index].isAboveGuarantee = true
-        }
     }
 }

@@ -20,6 +20,7 @@ struct Confinement {
 extension PlanningCycle {
     /// Keeps the units that Berth could not stop off the guarantees of others.
     mutating func refuseLoans(to units: [DemandUnit]) {
+        let units: [DemandUnit] = units.filter { !$0.ticket.isOutsideGuarantees }
         guard !units.isEmpty else { return }
         var refusals: [DemandUnit.Subject: LoanRefusal] = [:]
         var allowed: [DemandUnit.Subject: [NodeBitset?]] = [:]
@@ -41,6 +42,13 @@ extension PlanningCycle {
             let nodes: NodeBitset = self.union(of: sets)
             self.guarantees.confined[unit.subject] = Confinement(modelNodes: nodes, nodes: nodes, refusal: refusal)
         }
+    }
+
+    /// The units that may still borrow, after the guaranteed work and the earlier loans.
+    mutating func permittingLoans(_ units: ArraySlice<DemandUnit>) -> ArraySlice<DemandUnit> {
+        self.refuseLoans(
+            to: units.filter { self.isBoundByGuarantees($0) && self.preemption.bookedPods[$0.subject] == nil })
+        return units.filter { self.guarantees.refused[$0.subject] == nil }[...]
     }
 
     /// - Parameter sets: Nil stands for all nodes.
@@ -103,8 +111,7 @@ extension PlanningCycle {
         var jobPodCounts = before.podCountByJob
         var obstacles: [DemandUnit.Subject: Protection] = [:]
         // Loans that cannot be recalled must not keep another owner from its guarantee.
-        let owners: [String: Int] = self.configuration.trial?.owedOwners ?? self.guarantees.owedOwners
-        let owed: Set<String> = Set(owners.filter { $0.value >= units.first?.priority ?? .max }.keys)
+        let owed: Set<String> = self.configuration.trial?.owedOwners ?? self.guarantees.owedOwners
         let brief: Set<DemandUnit.Subject> = Set(
             units.filter { $0.pods.allSatisfy { self.snapshot.pods[$0].isBriefJob } }.map(\.subject))
         for unit in units where !(brief.contains(unit.subject) && owed.isSubset(of: [unit.ticket.owner])) {
@@ -180,7 +187,7 @@ extension PlanningCycle {
                     || refusals.attempt(
                         unit, in: &self.state, { PreemptionSearch.fits(unit.subject, on: &$0, among: open) })
             else { return false }
-            shares.add(size, to: owner, isFirm: true)
+            shares.add(size, to: owner, at: .firm)
             if unit.ticket.standing == .awaitsNewNode { counted[owner, default: 0] += size }
             return true
         }
@@ -214,24 +221,34 @@ extension PlanningCycle {
         let jobPodCounts: [ControllerKey: Int] = (before.model == nil ? before : self.sharesAfterPreemption())
             .podCountByJob
         let rule: TakeBackRule = TakeBackRule(.always, budgets: self.snapshot.budgets, podCountByJob: jobPodCounts)
-        let group: (PodGroupKey) -> PodGroup? = self.snapshot.group
-        func firm(among placed: [Int]) -> [Int] {
-            rule.firmPods(
-                placed, in: pods, gang: { tree.topGroupByPod[$0] < 0 ? nil : tree.groups[tree.topGroupByPod[$0]].key },
-                group: group
-            ).keys.sorted()
-        }
-        let running: [Int] = self.guarantees.firmPods ?? firm(among: pods.indices.filter { pods[$0].node != nil })
+        let running: [Int] =
+            self.guarantees.firmPods ?? self.firmPods(among: pods.indices.filter { pods[$0].node != nil }, rule)
         self.guarantees.firmPods = running
-        let starting = self.placedPods + self.holds.all.filter(\.cause.isBeingCleared).flatMap(\.pods)
+        let cleared: [NodeHolds.Hold] = self.holds.all.filter(\.cause.isBeingCleared)
+        let (starting, victims) = (self.placedPods + cleared.flatMap(\.pods), Set(cleared.flatMap(\.awaited)))
         let gangs: Set<Int> = Set(starting.map { tree.topGroupByPod[$0] }).subtracting([-1])
-        let peers: [Int] = gangs.flatMap { tree.pods(below: $0) }.filter { pods[$0].node != nil }
         let others: [Int] = running.filter { !gangs.contains(tree.topGroupByPod[$0]) }
         var shares = before
-        for pod in others + firm(among: starting + peers) where self.runs(pod, on: before.model) {
+        for pod in others + self.firmPods(among: starting + self.runningPeers(of: starting), rule)
+        where self.runs(pod, on: before.model) && !victims.contains(pod) {
             shares.countAsFirm(pods[pod])
         }
         return shares
+    }
+
+    func firmPods(among placed: [Int], _ rule: TakeBackRule) -> [Int] {
+        let tree = self.state.groups
+        return rule.firmPods(
+            placed, in: self.snapshot.pods,
+            gang: { tree.topGroupByPod[$0] < 0 ? nil : tree.groups[tree.topGroupByPod[$0]].key },
+            group: self.snapshot.group
+        ).keys.sorted()
+    }
+
+    /// The members of these pods' gangs that had a node before this plan.
+    func runningPeers(of pods: [Int]) -> [Int] {
+        let gangs: Set<Int> = Set(pods.map { self.state.groups.topGroupByPod[$0] }).subtracting([-1])
+        return gangs.flatMap { self.state.groups.pods(below: $0) }.filter { self.snapshot.pods[$0].node != nil }
     }
 
     /// - Parameter isFinal: False if the unit may still use another model.

@@ -72,11 +72,24 @@ extension PlanningCycle {
     mutating func sharesOfEachModel() -> [OwnerShares] { self.scopes().map { self.sharesAfterPreemption(in: $0) } }
 
     /// Who borrows once this plan's victims are gone.
-    mutating func excess(for purpose: ExcessLedger.Purpose) -> ExcessLedger {
-        let shares: [OwnerShares] = self.sharesOfEachModel().map {
-            purpose == .takeBack && $0.servingThousandthsByOwner.isEmpty ? $0 : self.countingFirmPods(in: $0)
+    ///
+    /// - Parameter claimant: Counts as running, so that its team's work of a lower rank may have to give way.
+    mutating func excess(for purpose: ExcessLedger.Purpose, claimant: DemandUnit? = nil) -> ExcessLedger {
+        var isEnlarged: Bool = false
+        let shares: [OwnerShares] = self.sharesOfEachModel().map { before in
+            var shares: OwnerShares = before
+            if let claimant, self.isGuaranteed(claimant, before) {
+                shares.add(self.leastThousandths(of: claimant), to: claimant.ticket.owner, at: claimant.ticket.rank)
+                if shares.held(by: claimant.ticket.owner) > shares.guarantee(of: claimant.ticket.owner) {
+                    isEnlarged = true
+                }
+            }
+            let isLent: Bool = shares.thousandthsByOwner.contains { $0.value > shares.guarantee(of: $0.key) }
+            return isLent ? self.countingFirmPods(in: shares) : shares
         }
-        return ExcessLedger(for: purpose, shares, self.guarantees.models, self.rules.policy)
+        var ledger: ExcessLedger = ExcessLedger(for: purpose, shares, self.guarantees.models, self.rules.policy)
+        ledger.isEnlarged = isEnlarged
+        return ledger
     }
 
     /// See `Plan.shares`.

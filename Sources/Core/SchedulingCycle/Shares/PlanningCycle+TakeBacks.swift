@@ -5,13 +5,12 @@ import SchedulingModel
 extension PlanningCycle {
     /// - Parameter choices: The sets of nodes on which the unit is within its guarantee. Nil stands for all nodes.
     mutating func takeBack(for unit: DemandUnit, on choices: [NodeBitset?]) -> Bool {
-        let excess: ExcessLedger = self.excess(for: .takeBack)
         let kept: [NodeHolds.Hold] = self.holdsOfBorrowers(besides: unit.ticket.owner)
         return kept.isEmpty
-            ? choices.contains { self.reclaim(for: unit, on: $0, from: excess) }
+            ? choices.contains { self.reclaim(for: unit, on: $0) }
             : self.lifting(kept) { cycle in
                 choices.contains { cycle.takeKeptNodes(for: unit, on: $0) }
-                    || choices.contains { cycle.reclaim(for: unit, on: $0, from: excess) }
+                    || choices.contains { cycle.reclaim(for: unit, on: $0) }
             }
     }
 
@@ -73,7 +72,7 @@ extension PlanningCycle {
         guard self.isTakeBackDue(for: unit), self.preemption.steps.allowance(for: unit.subject) > 0 else {
             return false
         }
-        let excess: ExcessLedger = self.excess(for: .takeBack)
+        let excess: ExcessLedger = self.excess(for: .takeBack, claimant: unit)
         return !excess.isEmpty && self.borrowers(displacedBy: unit, on: nodes, from: excess) != nil
     }
 
@@ -82,13 +81,18 @@ extension PlanningCycle {
         displacedBy unit: DemandUnit, on nodes: NodeBitset?, from excess: ExcessLedger
     ) -> [VictimUnit]? {
         var rule: EvictionRule = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
+        // Work that borrows already goes before work that only the unit's start would turn into a borrower.
+        if excess.isEnlarged, case let present = self.excess(for: .takeBack), !present.isEmpty {
+            rule.excess = present
+            if let victims = self.victims(self.search(for: unit.subject, on: nodes, under: rule)) { return victims }
+        }
         rule.excess = excess
         return self.victims(self.search(for: unit.subject, on: nodes, under: rule))
     }
 
     private mutating func searchKey(for unit: DemandUnit, on nodes: NodeBitset?) -> GuaranteeRecord.Search? {
         unit.key(in: &self.state).map {
-            GuaranteeRecord.Search(workload: $0, owner: unit.ticket.owner, priority: unit.priority, nodes: nodes)
+            GuaranteeRecord.Search(workload: $0, owner: unit.ticket.owner, rank: unit.ticket.rank, nodes: nodes)
         }
     }
 
@@ -119,13 +123,16 @@ extension PlanningCycle {
     }
 
     /// Evicts borrowers, so that the unit can start on these nodes.
-    private mutating func reclaim(for unit: DemandUnit, on nodes: NodeBitset?, from excess: ExcessLedger) -> Bool {
-        guard !excess.isEmpty, let time = self.rules.reclaimSeconds(of: unit.ticket),
+    private mutating func reclaim(for unit: DemandUnit, on nodes: NodeBitset?) -> Bool {
+        guard let time = self.rules.reclaimSeconds(of: unit.ticket),
             time <= self.rules.now || self.configuration.detail > .decisions || self.mayPreemptNow(unit),
-            self.preemption.steps.allowance(for: unit.subject) > 0, !self.isAlreadySatisfied(unit, on: nodes)
+            self.preemption.steps.allowance(for: unit.subject) > 0
         else { return false }
         let key: GuaranteeRecord.Search? = self.searchKey(for: unit, on: nodes)
-        guard key.map(self.guarantees.hopeless.contains) != true else { return false }
+        guard key.map(self.guarantees.hopeless.contains) != true,
+            case let excess = self.excess(for: .takeBack, claimant: unit), !excess.isEmpty,
+            !self.isAlreadySatisfied(unit, on: nodes)
+        else { return false }
         let plain = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
         let fits: Bool = self.fitsLater(unit, on: nodes)
         guard let victims = fits ? [] : self.borrowers(displacedBy: unit, on: nodes, from: excess) else {
@@ -141,6 +148,13 @@ extension PlanningCycle {
                         != nil
         else {
             self.guarantees.reclaimSeconds[unit.subject] = time
+            return false
+        }
+        let own: Bool = victims.contains {
+            self.rules.policy.owner(of: self.snapshot.pods[$0.pods[0]]) == unit.ticket.owner
+        }
+        guard !self.waitsForPurchase(unit, sparing: victims, areOwn: own) else {
+            self.preemption.deferredPods += unit.pods
             return false
         }
         self.preempt(victims, for: unit, on: nodes, isForGuarantee: true)

@@ -7,9 +7,9 @@ struct TrialTerms: Hashable, Sendable {
     let reservations: [PodKey: Reservation]
     let withheld: Set<PodKey>
     /// See `Plan.owedOwners`. A trial cannot find them, because it looks for no victims.
-    let owedOwners: [String: Int]
+    let owedOwners: Set<String>
 
-    init(_ reservations: [Reservation], withheld: Set<PodKey>, owedOwners: [String: Int]) {
+    init(_ reservations: [Reservation], withheld: Set<PodKey>, owedOwners: Set<String>) {
         self.reservations = Dictionary(reservations.compactMap { held in held.places.first.map { ($0.pod, held) } }) {
             $1
         }

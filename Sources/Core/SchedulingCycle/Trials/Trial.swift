@@ -18,7 +18,7 @@ package struct Trial: Sendable {
     let nowSeconds: Int64
     private var reservations: [Reservation] = []
     private var turns: [PodKey: Int] = [:]
-    private var owedOwners: [String: Int] = [:]
+    private var owedOwners: Set<String> = []
 
     /// A trial of a cluster for which no plan has decided anything.
     ///

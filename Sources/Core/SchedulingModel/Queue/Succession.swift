@@ -16,5 +16,6 @@ extension PodState {
         self.schedulingPhase = .pending
         self.dropDevices()
         self.dropPin()
+        self.stopCost.startTerms = .unrecorded
     }
 }

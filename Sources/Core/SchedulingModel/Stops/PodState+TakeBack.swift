@@ -34,19 +34,27 @@ extension PodState {
         return retries.areTooFew(toEvict: count, ofGang: self.group != nil, countsLost: countsLost)
     }
 
-    /// Whether the pod belongs to a service or to the system. For these, a higher priority counts before guarantees.
-    package var outranksGuarantees: Bool {
+    /// Whether only its priority counts for the pod. It belongs to a DaemonSet or to `kube-system`.
+    package var isOutsideGuarantees: Bool {
+        self.standIn == nil && (self.isDaemonOrStaticPod || self.key.namespace == "kube-system")
+    }
+
+    /// Whether the pod is a replica or a notebook.
+    package var servesUsers: Bool {
         guard self.standIn == nil else { return false }
-        if self.isDaemonOrStaticPod || self.priority >= Self.systemPriority { return true }
-        if self.key.namespace == "kube-system" || self.replica != nil { return true }
         let cost: StopCost = self.stopCost
         // A StatefulSet or a RayCluster may also run a job.
-        return cost.ownCause.kind == .serves
+        return self.replica != nil || cost.ownCause.kind == .serves
             || self.runTime.isService && cost.ownCause != .noCheckpoints && cost.checkpointSeconds == nil
     }
 
-    /// Whether a take-back for a lower priority spares the pod. kube-scheduler would preempt for a successor that it places.
-    package var keepsPriorityInTakeBack: Bool { self.outranksGuarantees || self.succession == .placedByOthers }
+    /// Whether a take-back for a lower priority spares the running pod, which never agreed to a loan.
+    ///
+    /// A service that started without guarantees keeps its place. kube-scheduler would preempt for a successor that it places.
+    package var isSparedByLowerPriorities: Bool {
+        self.stopCost.startTerms == .unrecorded
+            && (self.servesUsers || self.priority >= Self.systemPriority || self.succession == .placedByOthers)
+    }
 }
 
 extension JobRetries {

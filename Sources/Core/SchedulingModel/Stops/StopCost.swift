@@ -122,6 +122,8 @@ package struct StopCost: Hashable, Sendable {
 
     package var suspension: Suspension = .never
 
+    package var startTerms: StartTerms = .unrecorded
+
     /// Set if the pod gets no successor, but says that a launcher outside the cluster starts it again: the time between its
     /// checkpoints. Berth believes that for spot, and for nothing else.
     package var relaunchCheckpointSeconds: Int32?

@@ -24,6 +24,7 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         var hasStatus = false
         var hasDeferredResize = false
         var isReady = false
+        var startTerms: String?
         var hasErrors: Bool
         var refusal: Refusal?
     }
@@ -90,6 +91,9 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
 
     package var isReady: Bool { self.storage.fields.isReady }
 
+    /// The reason of `ManifestObject.stoppableCondition`.
+    package var startTerms: String? { self.storage.fields.startTerms }
+
     /// The resources that the pod's running containers hold.
     public var allocations: [ContainerAllocation] { self.storage.fields.allocations }
 
@@ -136,6 +140,9 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         }
         let ready = status?.value["conditions"]?.elements.first { $0["type"]?.string == "Ready" }
         pod.isReady = ready?["status"]?.string == "True"
+        pod.startTerms =
+            status?.value["conditions"]?.elements.first { $0["type"]?.string == ManifestObject.stoppableCondition }?[
+                "reason"]?.string
         pod.allocations = status?.objects("containerStatuses", as: ContainerAllocation.self) ?? []
         if !pod.spec.resources.requests.isEmpty {
             pod.podLevelAllocation = status.flatMap(ContainerAllocation.init(reading:))

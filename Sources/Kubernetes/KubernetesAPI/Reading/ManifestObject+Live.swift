@@ -29,6 +29,9 @@ extension ManifestObject {
     /// The pod condition by which Berth reports that the pod holds devices and does no work.
     package static let workingCondition = "berth.dev/Working"
 
+    /// The pod condition in whose reason Berth records whether a take-back could stop the pod when it started.
+    package static let stoppableCondition = "berth.dev/Stoppable"
+
     /// Why the API server would refuse the pods of a manifest. Nil for objects from a cluster, and for mistakes that do
     /// not prevent a useful plan.
     public var refusal: Pod.Refusal? { RefusedManifest.refusal(of: self) }
@@ -139,7 +142,8 @@ extension KeptMembers {
             "conditions": .picked(
                 by: "type",
                 [
-                    ManifestObject.placedCondition, ManifestObject.workingCondition, "PodResizePending", "PodScheduled",
+                    ManifestObject.placedCondition, ManifestObject.workingCondition, ManifestObject.stoppableCondition,
+                    "PodResizePending", "PodScheduled",
                     "Ready", "DisruptionTarget", "TerminationTarget",
                 ],
                 .whole("type", "status", "reason", "lastTransitionTime"), whole: [ManifestObject.gangHealthyCondition],
