@@ -87,6 +87,39 @@ struct MissingMemberTests {
         #expect(self.minimum(at: 9000) == 4)
     }
 
+    /// A LeaderWorkerSet of three pods with one GPU each, and the leader that its workers wait for.
+    private static func leaderFirst(_ name: String) -> String {
+        let (key, spec) = (
+            "leaderworkerset.sigs.k8s.io", "{containers: [{name: c, resources: {limits: {nvidia.com/gpu: 1}}}]}"
+        )
+        return """
+            {apiVersion: leaderworkerset.x-k8s.io/v1, kind: LeaderWorkerSet, metadata: {name: \(name), namespace: ml, uid: \(name)},
+              spec: {replicas: 1, startupPolicy: LeaderReady, leaderWorkerTemplate: {size: 3, workerTemplate: {spec: \(spec)}}}}
+            ---
+            {apiVersion: v1, kind: Pod, metadata: {name: \(name)-0, namespace: ml, uid: \(name)-0, annotations: {\(key)/size: '3'},
+              labels: {\(key)/name: \(name), \(key)/worker-index: '0', \(key)/group-index: '0', \(key)/group-key: \(name)},
+              ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: \(name), uid: s, controller: true}]}, spec: \(spec)}
+            """
+    }
+
+    @Test("members that come after their leader count only while the quota allows them, beside those of other gangs")
+    func lateMembersAndQuota() {
+        var late: Set<String> = []
+        func gangs(quota: Int, _ texts: String...) -> [String] {
+            func read(_ text: String) -> [ManifestObject] { ManifestReader.read(text, file: "test").objects }
+            self.importer.advance(toSeconds: 1, quotas: read(Self.quota(quota)), removed: [])
+            for pod in self.importer.take(texts.flatMap(read), removed: []).pods where pod.object == nil {
+                let gang: String = String(pod.state.key.name.prefix(1))
+                if pod.isLateMember { late.insert(gang) } else { late.remove(gang) }
+            }
+            return late.sorted()
+        }
+        #expect(gangs(quota: 3, Self.leaderFirst("a"), Self.leaderFirst("b")) == [])
+        #expect(self.importer.takeNotices().count { $0.reason == "MembersExceedQuota" } == 2)
+        #expect(gangs(quota: 5) == ["a"])
+        #expect(gangs(quota: 6) == ["a", "b"])
+    }
+
     @Test("an old gang that loses a waiting member gets five minutes for its successor")
     func lostMember() {
         #expect(self.minimum(at: 1, Self.job, Self.member(0), Self.member(1), Self.member(2), Self.member(3)) == 4)

@@ -48,8 +48,12 @@ struct Spares: Hashable, Sendable {
                         $0.state.isTerminating && !$0.wasEvicted && !view.isTerminationOverdue($0.state.key, view.now)
                     }
         }
-        for request in requests.sorted(by: { ($1.example.priority, $0.gang.key) < ($0.example.priority, $1.gang.key) })
-        where request.count > 0 {
+        var quotaRoom: [String: [ResourceName: Int64]] = view.cluster.quotaRoom
+        for var request in requests.sorted(by: {
+            ($1.example.priority, $0.gang.key) < ($0.example.priority, $1.gang.key)
+        }) {
+            request.keep(within: &quotaRoom[request.gang.key.namespace], view)
+            guard request.count > 0 else { continue }
             let present = Set(self.standIns.filter { $0.standIn == request.standIn }.compactMap(\.nominatedNode))
             let unavailable = closed.union(request.nodes.map(\.name)).union(promised.subtracting(present))
             let nodes = view.nodes.values.filter {
@@ -93,8 +97,8 @@ struct Spares: Hashable, Sendable {
     /// A running gang that asks for spares.
     private struct Request {
         let gang: PodGroup
-        /// A gang gets no more spares than it has nodes, and than the policy allows.
-        let count: Int
+        /// A gang gets no more spares than it has nodes, and than the policy and its quota allow.
+        private(set) var count: Int
         private let preempts: Bool
         /// The member with the most devices.
         let example: PodState
@@ -118,6 +122,20 @@ struct Spares: Hashable, Sendable {
             self.domains = gang.topology.compactMap { constraint in
                 let domains = Set(nodes.map { $0.domain(on: constraint.axis) })
                 return domains.count == 1 ? domains.first : nil
+            }
+        }
+
+        /// Lowers `count` to what the namespace's quotas allow, and takes that from their room.
+        mutating func keep(within room: inout [ResourceName: Int64]?, _ view: ClusterView) {
+            guard let limits = room else { return }
+            // A successor inherits the quota of the member that it replaces.
+            let leavingCount: Int64 = Int64(view.cluster.members(of: self.gang.key).count(where: \.state.isTerminating))
+            for (name, left) in limits where self.example.requests[name] > 0 {
+                self.count = Int(
+                    min(Int64(self.count), (left / self.example.requests[name]).addingSaturated(leavingCount)))
+            }
+            for (name, left) in limits {
+                room?[name] = max(0, left - self.example.requests[name].multipliedSaturated(by: Int64(self.count)))
             }
         }
 

@@ -62,7 +62,9 @@ extension ControlLoop {
 
     /// Takes what the ResourceQuotas of each namespace still allow. The next `step` uses it.
     package mutating func use(quotaRoom: [String: [ResourceName: Int64]]) {
-        guard exchange(&self.cluster.quotaRoom, with: quotaRoom) != quotaRoom, self.hasPools else { return }
+        guard exchange(&self.cluster.quotaRoom, with: quotaRoom) != quotaRoom,
+            self.hasPools || self.cluster.groups.values.contains(where: { $0.spareNodes > 0 })
+        else { return }
         self.outbox.requestCycle()
     }
 

@@ -71,7 +71,9 @@ extension PlanningCycle {
                 guard !scopes.isEmpty else { return false }
                 let open: NodeBitset? = self.nodes(for: unit, behind: reserving[unit.ticket.owner] ?? [])
                 let choices: [NodeBitset?] = scopes.map { $0.nodes.intersection(open) }
-                let hasStarted: Bool = self.start(guaranteed: unit, on: choices, sparing: reserved)
+                let hasStarted: Bool =
+                    self.start(guaranteed: unit, on: choices, sparing: reserved)
+                    || self.takeSpares(for: unit, on: choices)
                 if !hasStarted, self.fitsOtherModel(unit, sparing: reserved) {
                     self.giveGuaranteedTurn(to: unit)
                     return false

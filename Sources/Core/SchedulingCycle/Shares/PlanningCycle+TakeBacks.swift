@@ -5,7 +5,8 @@ import SchedulingModel
 extension PlanningCycle {
     /// - Parameter choices: The sets of nodes on which the unit is within its guarantee. Nil stands for all nodes.
     mutating func takeBack(for unit: DemandUnit, on choices: [NodeBitset?]) -> Bool {
-        let kept: [NodeHolds.Hold] = self.holdsOfBorrowers(besides: unit.ticket.owner)
+        let kept: [NodeHolds.Hold] =
+            self.holdsOfBorrowers(besides: unit.ticket.owner) + self.spares(besides: unit.ticket.owner)
         return kept.isEmpty
             ? choices.contains { self.reclaim(for: unit, on: $0) }
             : self.lifting(kept) { cycle in
@@ -94,6 +95,18 @@ extension PlanningCycle {
         unit.key(in: &self.state).map {
             GuaranteeRecord.Search(workload: $0, owner: unit.ticket.owner, rank: unit.ticket.rank, nodes: nodes)
         }
+    }
+
+    /// Starts a guaranteed unit on the spares of other teams. No work stops for that, so it does not wait.
+    mutating func takeSpares(for unit: DemandUnit, on choices: [NodeBitset?]) -> Bool {
+        let spares: [NodeHolds.Hold] = self.spares(besides: unit.ticket.owner)
+        guard !spares.isEmpty else { return false }
+        // With a set of nodes, the unit's earlier refusal is not reused.
+        return self.lifting(spares) { cycle in choices.contains { cycle.start(unit, on: $0 ?? cycle.state.everyNode) } }
+    }
+
+    private func spares(besides owner: String) -> [NodeHolds.Hold] {
+        self.holds.all.filter { $0.cause == .spare && $0.unit.ticket.owner != owner }
     }
 
     /// What the gangs of other teams keep for lost members, beyond their guarantees.

@@ -24,7 +24,7 @@ struct MemberWaits {
     fileprivate(set) var isFirst: Bool = true
     fileprivate var gangs: [GangIdentity: TrackedGang] = [:]
     /// By namespace and name.
-    fileprivate var quotas: [String: [String: ResourceQuota]] = [:]
+    fileprivate(set) var quotas: [String: [String: ResourceQuota]] = [:]
 }
 
 extension IncrementalImporter {
@@ -41,6 +41,7 @@ extension IncrementalImporter {
                 quota.read(ResourceQuota.self, into: &findings)
         }
         let namespaces: Set<String> = Set((quotas + removed).map(\.planNamespace))
+        self.lateQuotas.staleNamespaces.formUnion(namespaces)
         for (identity, gang) in self.waits.gangs
         where gang.wait?.endSeconds ?? .max <= now || gang.hasDemand && namespaces.contains(identity.namespace) {
             self.markStale(gang)

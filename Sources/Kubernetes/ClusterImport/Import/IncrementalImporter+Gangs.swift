@@ -60,6 +60,7 @@ extension IncrementalImporter {
         gang.dependencies = dependencies
         gang.root = root
         self.reviewWait(of: gang, isMinimumStated: builder.isMinimumStated)
+        if self.waits.nowSeconds != nil { self.lateQuotas.note(gang) }
         self.computeDomainUse.count(gang, -1)
         gang.nodeCountsByDomain = root == nil ? [:] : builder.nodeCountsByDomain
         gang.hasDemand = gang.members.contains {

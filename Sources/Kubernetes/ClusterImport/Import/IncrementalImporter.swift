@@ -47,6 +47,7 @@ public final class IncrementalImporter {
     var expansions: [String: WorkloadExpansion] = [:]
     var workloadDependencies = DependencyTracker<WorkloadExpansion.Entry>()
     var staleNamespaces: Set<String> = []
+    var lateQuotas: LateMemberQuotas = LateMemberQuotas()
     /// Namespaces whose new pods were checked against quotas.
     var reviewedNamespaces: Set<String> = []
     /// The maximum number of pods to generate for all workloads together. It limits memory use.
@@ -126,6 +127,7 @@ public final class IncrementalImporter {
         if !self.objects.isEmpty(.resourceQuota) || !self.reviewedNamespaces.isEmpty { self.reviewQuotas() }
         self.importPods()
         self.importGangs(&changes)
+        self.reviewLateMembers()
         if changes.budgets != nil { changes.budgets = self.budgets }
         self.updateSurroundings(&changes)
     }
@@ -477,7 +479,8 @@ public final class IncrementalImporter {
             }
             if let state = pod.state {
                 changes.pods.append(
-                    ClusterChanges.Pod(state: state, object: pod.object, isLateMember: pod.isLateMember))
+                    ClusterChanges.Pod(
+                        state: state, object: pod.object, isLateMember: pod.isLateMember && !pod.isBeyondQuota))
             }
             pod.isReported = pod.state != nil
         }

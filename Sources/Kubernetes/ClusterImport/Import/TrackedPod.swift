@@ -22,6 +22,8 @@ final class TrackedPod {
     var peerAnswer: PeerAnswer?
     /// See `ClusterChanges.Pod.isLateMember`.
     var isLateMember = false
+    /// Whether a ResourceQuota would refuse this late member, or another one of its gang.
+    var isBeyondQuota: Bool = false
     /// The ProvisioningRequest for which this is a stand-in.
     var request: CapacityRequest.Key?
     /// The names of the subgroups that the pod is in, outermost first.
