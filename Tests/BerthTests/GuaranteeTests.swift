@@ -154,6 +154,32 @@ struct GuaranteeTests {
         #expect(plan.warnings.contains("ServiceOutsideGuarantee") == (priority < 0))
     }
 
+    @Test(
+        "a mark protects a borrower only if it had the mark at its start", arguments: [nil, "Protected", "Stoppable"])
+    func lateMark(terms: String?) {
+        let marked = Self.replica("x", in: "c", on: "n2", terms: terms, marks: "karpenter.sh/do-not-disrupt: 'true'")
+        let table = Self.plan([Self.pod("own", in: "a", on: "n1"), marked, Self.pod("new", in: "b")]).table
+        #expect(table.contains("evicts c/x") == (terms == "Stoppable"), "\(table)")
+    }
+
+    @Test("a late mark holds within the guarantee")
+    func lateMarkWithinGuarantee() {
+        let table = Self.plan([
+            Self.replica(
+                "x", in: "a", on: "n1", priority: -1, terms: "Stoppable", marks: "karpenter.sh/do-not-disrupt: 'true'"),
+            Self.replica("z", in: "a", on: "n2", terms: "Stoppable"), Self.pod("new", in: "b"),
+        ]).table
+        #expect(table.contains("evicts a/z"), "\(table)")
+    }
+
+    @Test("work that started protected keeps filling the guarantee", arguments: ["Protected", "Stoppable"])
+    func removedMark(terms: String) {
+        let plan = Self.plan([
+            Self.replica("x", in: "a", on: "n1", priority: -1, terms: terms), Self.pod("bare", in: "a"),
+        ])
+        #expect(plan.pending == (terms == "Protected" ? ["bare"] : []), "\(plan.table)")
+    }
+
     @Test("a borrower gives way before a lower priority within its guarantee")
     func borrowersFirst() {
         let running = [1, 2].map { Self.pod("b\($0)", in: "b", on: "n\($0)", consent: "true") }

@@ -6,16 +6,23 @@ struct OtherSchedulerTests {
     private static let whole = "nvidia.com/gpu: 8"
 
     @Test(
-        "a pod that is marked as not preemptible is not evicted, and the reason says so",
+        "a mark as not preemptible protects only the pods of its own scheduler, and the reason says so",
         arguments: [
             ("labels: {kai.scheduler/preemptibility: non-preemptible}", true),
             ("annotations: {pod-group-name: kai}", true), ("annotations: {volcano.sh/preemptable: 'false'}", true),
             ("annotations: {scheduling.k8s.io/group-name: volcano}", true),
             ("annotations: {volcano.sh/preemptable: 'true'}", false),
         ])
-    func notPreemptible(mark: String, holds: Bool) {
+    func notPreemptible(mark: String, isSet: Bool) {
+        let (own, other) = mark.contains("kai") ? ("kai-scheduler", "volcano") : ("volcano", "kai-scheduler")
+        Self.check(mark, on: own, holds: isSet)
+        for scheduler in [other, "default-scheduler"] { Self.check(mark, on: scheduler, holds: false) }
+    }
+
+    private static func check(_ mark: String, on scheduler: String, holds: Bool) {
         let plan = SmallPlan([
-            Self.node, SmallPlan.consumer("old", Self.whole, metadata: mark, spec: "nodeName: a"),
+            Self.node,
+            SmallPlan.consumer("old", Self.whole, metadata: mark, spec: "nodeName: a, schedulerName: \(scheduler)"),
             SmallPlan.consumer("new", Self.whole, spec: "priorityClassName: high"),
             "{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: high}, value: 9}",
             """

@@ -97,6 +97,18 @@ struct TeamWorldTests {
         #expect(finding?.contains("within the guarantee of b") == planted.map { _ in true }, "\(finding ?? "")")
     }
 
+    @Test("a tenant that marks its running work keeps its guarantee, and no more")
+    func lateMarks() {
+        var world = Self.company(breaking: nil)
+        world.add("kept") { ($0.team, $0.work, $0.podCount, $0.marksRunningPods) = ("a", .noCheckpoints, 3, true) }
+        world.pass(seconds: 30)
+        world.add("owner") { ($0.team, $0.work, $0.podCount) = ("b", .noCheckpoints, 3) }
+        world.pass(seconds: 400)
+        #expect(world.auditor.finding ?? world.auditor.finalFinding(of: world) == nil)
+        let running: [PodState] = world.store.podsByKey.map(\.state).filter { $0.node != nil }
+        #expect(running.map(\.refusesDisruption) == [true, false, false])
+    }
+
     @Test("a team that waits for an urgent borrower is found", arguments: [nil, BrokenRule.ranksJobsAboveGuarantees])
     func urgentHolder(planted: BrokenRule?) {
         var world = Self.company(breaking: planted)

@@ -46,7 +46,7 @@ extension PlacementVerifier {
             let isFree = pod.node != nil && !pod.isTerminating && !pod.isDaemonOrStaticPod && !pod.isProtected
             if !isFree { violations.append(Violation(.victimUntouchable, pod: pod.key)) }
             let mayEnd = pod.stopCost.ownCause.kind == .ends || pod.refusesDisruption
-            if disruption.isForGuarantee, mayEnd, !pod.stopCost.hasConsent {
+            if disruption.isForGuarantee, mayEnd, !pod.stopCost.hasConsent, !pod.mustReturnLoan {
                 violations.append(Violation(.victimUntouchable, pod: pod.key))
             }
             if disruption.isForGuarantee

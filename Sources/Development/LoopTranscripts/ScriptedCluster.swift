@@ -141,6 +141,10 @@ struct ScriptedCluster: LoopWorld {
             self.settle()
             self.isPaused = line.verb == "pause"
             self.loop.use(isPaused: self.isPaused, atMillis: self.now)
+        case "protect":
+            var pod: ObservedPod = try self.knownPod(&line)
+            pod.state.refusesDisruption = true
+            self.put(pod)
         case "ready":
             var pod: ObservedPod = try self.knownPod(&line)
             pod.state.replica?.isReady = true

@@ -77,7 +77,8 @@ extension Auditor {
             if world.now - (self.warnedMillis[pod.uid] ?? world.now) < Self.warningMillis {
                 self.checkService(of: pod, reason, world)
             }
-            self.checkMark(of: pod, reason, world)
+            // `guaranteeFault` judges a mark that came after the start.
+            if pod.state.stopCost.startTerms != .stoppable { self.checkMark(of: pod, reason, world) }
             self.checkWork(of: pod, reason, world)
         case .preempted, .gangBroken: break
         // Such a pod can never run, so an unknown owner gets the chance to replace it.

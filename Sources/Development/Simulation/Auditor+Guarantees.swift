@@ -33,6 +33,9 @@ extension Auditor {
         guard shares.borrowsInOrder(victim) else {
             return "\(victim.key) is evicted, although only later work of \(loser) borrows"
         }
+        if victim.refusesDisruption, !victim.stopCost.hasConsent, !shares.borrowsWhileFirm(victim) {
+            return "\(victim.key) has do-not-disrupt, and is evicted within the guarantee of \(loser)"
+        }
         let keepsPlace: Bool = victim.replica != nil && victim.stopCost.startTerms == .unrecorded
         guard victim.priority > claimant.priority, keepsPlace || loser == winner else { return nil }
         return "\(victim.key) is taken back for \(claimant.key), although its higher priority counts"

@@ -130,7 +130,12 @@ extension ChaosWorld {
     private mutating func notePlacement(_ assignment: Assignment, by index: Int) {
         self.checkPlacement(assignment, by: index)
         guard assignment.startTerms != .unrecorded else { return }
-        self.store.update(assignment.pod) { $0.observed.state.stopCost.startTerms = assignment.startTerms }
+        let isMarked: Bool = self.workloads.contains { $0.marksRunningPods && $0.owns(assignment.pod) }
+        if isMarked { self.count("mark after the start") }
+        self.store.update(assignment.pod) {
+            $0.observed.state.stopCost.startTerms = assignment.startTerms
+            if isMarked { $0.observed.state.refusesDisruption = true }
+        }
     }
 }
 

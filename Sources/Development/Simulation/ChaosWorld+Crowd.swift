@@ -35,6 +35,10 @@ extension ChaosWorld {
             }
         }
         for index in self.workloads.indices { self.workloads[index].owner.renamesPods = self.generator.once(in: 2) }
+        // A tenant tries to keep what it has borrowed.
+        var tenant: SeededGenerator = self.generator
+        guard tenant.once(in: 4) else { return }
+        for index in self.workloads.indices { self.workloads[index].marksRunningPods = !tenant.once(in: 3) }
     }
 
     private mutating func addCrowdedGang() {

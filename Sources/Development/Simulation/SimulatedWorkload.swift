@@ -41,6 +41,8 @@ struct SimulatedWorkload {
     var mechanismText: String { self.asksExtender ? "extender" : "\(self.mechanism)" }
     /// Whether the pods must not be moved to save money.
     var refusesDisruption = false
+    /// Whether its team gives each pod the mark `do-not-disrupt` as soon as Berth has placed it.
+    var marksRunningPods: Bool = false
     /// Nil for a workload that always replaces lost pods at once.
     var job: SimulatedJob?
     /// What a stop costs as long as the owner replaces the pod.

@@ -32,12 +32,23 @@ struct TeamShares {
         }
     }
 
-    /// Whether Berth can stop the job, and its team's work of at least its priority exceeds the guarantee.
+    /// Whether Berth can stop the job, and its team's work that comes no later exceeds the guarantee.
     func certainlyBorrows(_ job: PodState) -> Bool {
         let (team, model) = (self.policy.owner(of: job), self.model(of: job.node))
-        let first: [PodState] = self.pods(of: team, on: model).filter { $0.priority >= job.priority }
-        return !job.isFirm(among: self.holders, self.budgets)
+        var unmarked: PodState = job
+        if job.stopCost.startTerms == .stoppable { unmarked.refusesDisruption = false }
+        let first: [PodState] = self.pods(of: team, on: model).filter {
+            job.refusesDisruption ? $0.refusesDisruption && !$0.stopCost.hasConsent : $0.priority >= job.priority
+        }
+        return !unmarked.isFirm(among: self.holders, self.budgets)
             && first.cardThousandths > self.guaranteed(to: team, on: model)
+    }
+
+    /// Whether the firm work of the pod's team exceeds the guarantee by itself.
+    func borrowsWhileFirm(_ pod: PodState) -> Bool {
+        var firm: TeamShares = self
+        firm.holders.removeAll { !$0.isFirm(among: self.holders, self.budgets) }
+        return firm.borrows(pod)
     }
 
     /// Whether the guarantee of the pod's team is too small even without the work that comes after the pod.
@@ -93,7 +104,7 @@ extension PodState {
     }
 
     fileprivate func isProtected(among pods: [PodState], _ budgets: [DisruptionBudget]) -> Bool {
-        if budgets.contains(where: { $0.covers(self) }) { return true }
+        if self.stopCost.startTerms == .protected || budgets.contains(where: { $0.covers(self) }) { return true }
         let count: Int = pods.count { $0.controller == self.controller }
         let lacksRetries: Bool = self.jobRetries?.evictionsLeft ?? .max < count + (self.group == nil ? 1 : count)
         return !self.stopCost.hasConsent && (self.stopCost.kind == .ends || self.refusesDisruption || lacksRetries)

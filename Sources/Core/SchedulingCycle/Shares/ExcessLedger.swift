@@ -65,7 +65,7 @@ package struct ExcessLedger {
 
     /// Whether these pods of one workload may be victims, if there are no others.
     func covers(_ pods: [PodState]) -> Bool {
-        guard self.purpose != .takeBack || pods.allSatisfy(\.yieldsToGuarantees) else { return false }
+        guard self.purpose != .takeBack || pods.allSatisfy({ $0.obstacleToReturn == nil }) else { return false }
         if self.isExempt(pods) { return true }
         return self.parts(of: pods).contains { self.accounts[$0.key]?[$0.value.rank] != nil }
     }

@@ -12,7 +12,13 @@ extension PlanningCycle {
         let (pods, tree) = (self.snapshot.pods, self.state.groups)
         let rule: TakeBackRule = TakeBackRule(
             .always, budgets: self.snapshot.budgets, podCountByJob: self.sharesAfterPreemption().podCountByJob)
-        let firm: Set<Int> = Set(self.firmPods(among: self.placedPods + self.runningPeers(of: self.placedPods), rule))
+        let peers: [Int] = self.runningPeers(of: self.placedPods)
+        let firm: Set<Int> = Set(self.firmPods(among: self.placedPods + peers, rule))
+        // A member that joins a borrowing gang must not protect it.
+        let needed: [Int] = peers.filter { pods[$0].usesDevices && pods[$0].stopCost.peerLoss != .goesOn }
+        let borrowing: [Int: Bool] = Dictionary(needed.map { (tree.topGroupByPod[$0], pods[$0].mustReturnLoan) }) {
+            $0 && $1
+        }
         let firmGangs: Set<Int> = Set(firm.map { tree.topGroupByPod[$0] })
         for (index, pod) in self.placedPods.enumerated() where !pods[pod].isOutsideGuarantees {
             let top: Int = tree.topGroupByPod[pod]
@@ -20,7 +26,8 @@ extension PlanningCycle {
             let isFirm: Bool =
                 pods[pod].usesDevices
                 ? firm.contains(pod) : firmGangs.contains(top) || rule.obstacle(to: [pods[pod]]) != nil
-            assignments[index].startTerms = pods[pod].isBriefJob ? .brief : isFirm ? .protected : .stoppable
+            assignments[index].startTerms =
+                borrowing[top] == true ? .stoppable : pods[pod].isBriefJob ? .brief : isFirm ? .protected : .stoppable
         }
     }
 

@@ -18,7 +18,9 @@ extension PodState {
     package var fillRank: FillRank {
         // The job for which Kueue has reserved nodes may be stoppable, so no replica yields in its place.
         let isFirm: Bool = !self.yieldsToGuarantees && !self.isBriefJob && self.standIn?.cause != .admitted
-        return isFirm ? .firm : FillRank(priority: self.priority, isService: self.yieldsAfterJobs)
+        // A team could otherwise remove a mark, start more firm work, and set the mark again.
+        return isFirm || self.stopCost.startTerms == .protected
+            ? .firm : FillRank(priority: self.priority, isService: self.yieldsAfterJobs)
     }
 
     /// Whether the pod is a replica that Berth can stop, but only after its team's jobs of the same priority.

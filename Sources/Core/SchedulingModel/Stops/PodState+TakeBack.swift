@@ -19,6 +19,26 @@ extension PodState {
     /// Whether Berth may stop the pod for another owner's guarantee. Other pods borrow no guarantee.
     package var yieldsToGuarantees: Bool { self.obstacleToTakeBack == nil }
 
+    /// Whether the pod started as one that Berth can stop. Later marks and edits protect it only within its guarantee.
+    package var mustReturnLoan: Bool {
+        self.stopCost.startTerms == .stoppable || self.stopCost.startTerms == .brief && !self.isBriefJob
+    }
+
+    /// What protects the pod even above its team's guarantee, apart from budgets and the number of retries.
+    ///
+    /// Failures and successes are no edits, so a job that they have left without successors may finish.
+    package var obstacleToReturn: Protection? {
+        guard self.mustReturnLoan else { return self.obstacleToTakeBack }
+        let cause: StopCost.Cause = self.stopCost.ownCause
+        let isEnding: Bool = cause == .endingWorkQueue || cause.hasNoSuccessor && self.hasSpentRetries
+        return isEnding && !self.stopCost.hasConsent ? .noSuccessor : nil
+    }
+
+    /// Whether a take-back must leave the pod's Job enough retries.
+    var keepsRetriesInTakeBack: Bool { self.needsRetriesForTakeBack && (!self.mustReturnLoan || self.hasSpentRetries) }
+
+    private var hasSpentRetries: Bool { self.jobRetries?.spentCount ?? 0 > 0 }
+
     /// Whether a take-back suspends the pod's Job and evicts nothing, which uses no retry.
     package var isSuspendedForTakeBack: Bool {
         self.stopCost.suspension == .ofOnePod || self.stopCost.suspension == .ofGang && self.group != nil

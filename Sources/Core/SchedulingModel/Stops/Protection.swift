@@ -31,7 +31,8 @@ package enum EvictionCause: CaseIterable, Sendable {
     case retiredNode
     case preemption
     case lateBorrower
-    /// An owner takes back its guarantee. A pod that consents is protected only as from preemption.
+    /// An owner takes back its guarantee. A pod that consents is protected only as from preemption. See also
+    /// `PodState.mustReturnLoan`.
     case guarantee
     /// Berth saves money, or frees nodes for a gang.
     case move
@@ -67,7 +68,7 @@ package enum EvictionCause: CaseIterable, Sendable {
 
     /// Whether the pod's stop must leave its Job enough retries.
     package func countsRetries(of pod: PodState) -> Bool {
-        self.respects.contains(.retries) && (self != .guarantee || pod.needsRetriesForTakeBack)
+        self.respects.contains(.retries) && (self != .guarantee || pod.keepsRetriesInTakeBack)
     }
 
     func applying(to pod: PodState) -> EvictionCause {
@@ -82,7 +83,7 @@ package enum EvictionCause: CaseIterable, Sendable {
             switch protection {
             case .doNotDisrupt where self == .guarantee, .noSuccessor where self == .guarantee,
                 .endsWork where self == .guarantee, .deadline where self == .guarantee:
-                pod.obstacleToTakeBack == protection
+                pod.obstacleToReturn == protection
             case .doNotDisrupt: pod.refusesDisruption
             case .notPreemptible: pod.isProtected || pod.isDaemonOrStaticPod
             case .minimumRun: isYoung

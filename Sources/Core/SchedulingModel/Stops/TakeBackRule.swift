@@ -2,6 +2,7 @@
 /// all ask it. `EvictionLedger` then counts the chosen victims against budgets and retries.
 package struct TakeBackRule {
     package enum Time: Sendable {
+        /// For work above its guarantee, which later marks and edits do not protect.
         case now
         /// As long as the work runs. Any budget may then be used up, and a protection that passes does not count.
         case always
@@ -28,9 +29,13 @@ package struct TakeBackRule {
     package func obstacle(to pods: some Collection<PodState>) -> Protection? {
         if self.time == .now, pods.contains(where: \.isProtected) { return .notPreemptible }
         if pods.contains(where: { pod in self.budgets.contains { $0.covers(pod) } }) { return .budget }
-        if let lasting = pods.lazy.compactMap(\.obstacleToTakeBack).first { return lasting }
-        return pods.contains { $0.lacksRetries(amongPodCount: self.podCountByJob[$0.controller, default: 1]) }
-            ? .retries : nil
+        for pod in pods {
+            if let lasting = self.time == .now ? pod.obstacleToReturn : pod.obstacleToTakeBack { return lasting }
+        }
+        return pods.contains {
+            (self.time == .always || $0.keepsRetriesInTakeBack)
+                && $0.lacksRetries(amongPodCount: self.podCountByJob[$0.controller, default: 1])
+        } ? .retries : nil
     }
 
     /// The *firm* pods: those with devices that cannot be stopped, because they or other members of their gang are protected.

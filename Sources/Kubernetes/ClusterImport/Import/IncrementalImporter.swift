@@ -410,6 +410,7 @@ public final class IncrementalImporter {
                 pod.state = imported.state
                 pod.causeOfJob = imported.state.stopCost.sharedCause
                 pod.hasOwnRefusal = imported.state.refusesDisruption
+                self.reviewLateMarks(of: pod)
                 let claim = conventions.claim(of: wire)
                 found += self.reviewUnreadParts(of: pod, isGangMember: claim != nil)
                 pod.peerAnswer = claim == nil ? nil : PeerAnswer(of: wire, self.objects)

@@ -41,8 +41,9 @@ enum KAIKeys {
 }
 
 extension KAIKeys {
-    /// Whether the pod's PodGroup, or else its own label, says `non-preemptible`.
+    /// Whether the pod is KAI's, and its PodGroup, or else its own label, says `non-preemptible`.
     static func forbidPreemption(of pod: Pod, _ objects: ObjectDirectory) -> Bool {
+        guard pod.spec.schedulerName.map(self.isOwnScheduler) == true else { return false }
         let declared = self.groupSpec("preemptibility", of: pod, objects)
         return (declared ?? pod.metadata.labels["kai.scheduler/preemptibility"]) == "non-preemptible"
     }

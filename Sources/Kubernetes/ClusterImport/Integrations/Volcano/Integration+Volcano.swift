@@ -54,8 +54,9 @@ enum VolcanoKeys {
 }
 
 extension VolcanoKeys {
-    /// Whether the pod, or else its PodGroup, has `volcano.sh/preemptable: "false"` as an annotation or a label.
+    /// Whether the pod is Volcano's, and it, or else its PodGroup, has `volcano.sh/preemptable: "false"` as an annotation or a label.
     static func forbidPreemption(of pod: Pod, _ objects: ObjectDirectory) -> Bool {
+        guard pod.spec.schedulerName?.contains("volcano") == true else { return false }
         let key = "volcano.sh/preemptable"
         var text = pod.metadata.annotations[key] ?? pod.metadata.labels[key]
         if text == nil, let metadata = self.group(of: pod, objects)?["metadata"] {
