@@ -34,6 +34,7 @@ COMPONENTS: dict[str, list[str]] = {
     "kueue": ["--set=holdGangs=true", "--set=kueue=true"],
     "node-claims": ["--set=nodeClaims=true"],
     "pack-gpus": ["--set=packGPUs=true"],
+    "pass-budgets": ["--set=passBudgets=true"],
     "provisioning-requests": ["--set=provisioningRequests=true"],
     "service-monitor": ["--set=pageAccess=authorized", "--set=serviceMonitor=true"],
     "suspend-jobs": ["--set=suspendJobs=true"],

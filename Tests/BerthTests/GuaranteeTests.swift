@@ -187,6 +187,19 @@ struct GuaranteeTests {
         #expect(Self.plan(running + others, "guarantees: {a: 8, b: 8, c: 8}").table.contains("evicts b/"))
     }
 
+    @Test("a service with a budget borrows, and its budget is passed last, and only for another team's guarantee")
+    func serviceWithBudget() {
+        let budget = SmallPlan.object(
+            "policy/v1/PodDisruptionBudget", "all", metadata: "namespace: c", "maxUnavailable: 0, selector: {}")
+        #expect(Self.plan([budget, Self.replica("chat", in: "c")]).placed.keys.contains("chat"))
+        let running = [budget, Self.replica("chat", in: "c", on: "n1", priority: -1, terms: "Stoppable")]
+        let own = running + [Self.pod("own", in: "a", on: "n2")]
+        #expect(Self.plan(own + [Self.pod("new", in: "b")]).table.contains("evicts c/chat"))
+        #expect(!Self.plan(own + [Self.replica("urgent", in: "d", priority: 9)]).table.contains("evicts "))
+        let other = Self.pod("job", in: "d", on: "n2", consent: "true")
+        #expect(Self.plan(running + [other, Self.pod("new", in: "b")]).table.contains("evicts d/job"))
+    }
+
     @Test("consent does not let a pod under a disruption budget borrow")
     func budget() {
         let budget = SmallPlan.object(

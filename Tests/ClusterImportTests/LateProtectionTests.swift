@@ -38,6 +38,16 @@ struct LateProtectionTests {
         #expect(self.events(after: marked.replacing("annotations: {", with: "annotations: {a: b, ")) == [])
     }
 
+    @Test("it is also told of a budget that comes later")
+    func budget() {
+        let budget: String = """
+            {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: keep, namespace: ml},
+              spec: {minAvailable: 9, selector: {}}}
+            """
+        #expect(self.events(after: ManifestImport.node(), Self.pod()) == [])
+        #expect(self.events(after: budget) == ["ProtectedWithinGuarantee"])
+    }
+
     @Test("a pod does not become a daemon by naming a DaemonSet later")
     func daemon() {
         _ = self.events(after: ManifestImport.node(), Self.pod(owner: "DaemonSet"))

@@ -119,7 +119,8 @@ struct PermissionTests {
         }
         let components = [
             ("buyNodes", "buy-nodes"), ("clusterAPI", "cluster-api"),
-            ("allocateDevices", "allocate-devices"), ("suspendJobs", "suspend-jobs"), ("nodeClaims", "node-claims"),
+            ("allocateDevices", "allocate-devices"), ("suspendJobs", "suspend-jobs"), ("passBudgets", "pass-budgets"),
+            ("nodeClaims", "node-claims"),
             ("provisioningRequests", "provisioning-requests"),
         ]
         let optional = try components.map { value, folder in

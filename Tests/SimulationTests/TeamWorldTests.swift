@@ -109,6 +109,21 @@ struct TeamWorldTests {
         #expect(running.map(\.refusesDisruption) == [true, false, false])
     }
 
+    @Test("a tenant that adds a budget keeps the borrowed GPUs for an hour")
+    func lateBudget() {
+        var world = Self.company(breaking: nil)
+        world.add("kept") { ($0.team, $0.work, $0.podCount, $0.mayBeDeleted) = ("a", .noCheckpoints, 3, true) }
+        world.pass(seconds: 30)
+        world.store.minAvailable["kept"] = 3
+        world.store.updateBudgets()
+        world.add("owner") { ($0.team, $0.work) = ("b", .noCheckpoints) }
+        world.pass(seconds: 3500)
+        #expect(world.store.pods[world.workloads[1].podKey(0)]?.state.node == nil)
+        world.pass(seconds: 500)
+        #expect(world.store.pods[world.workloads[1].podKey(0)]?.state.node != nil)
+        #expect(world.auditor.finding == nil)
+    }
+
     @Test("a team that waits for an urgent borrower is found", arguments: [nil, BrokenRule.ranksJobsAboveGuarantees])
     func urgentHolder(planted: BrokenRule?) {
         var world = Self.company(breaking: planted)

@@ -100,6 +100,8 @@ clusterAPI: auto
 allocateDevices: auto
 # The right to suspend Jobs, so that those with few retries can borrow under `queue.guarantees`.
 suspendJobs: auto
+# The right to delete pods, so that services with a disruption budget can borrow under `queue.guarantees`.
+passBudgets: auto
 
 # Like `packGPUs`, but only for gangs, see docs/reference/placement.md.
 holdGangs: false

@@ -31,7 +31,7 @@ OWN_CLAIM = "PersistentVolumeClaim/berth-history"
 RIGHTS = {
     "buyNodes": "berth-buy-nodes", "clusterAPI": "berth-cluster-api", "allocateDevices": "berth-allocate-devices",
     "nodeClaims": "berth-node-claims", "provisioningRequests": "berth-provisioning-requests",
-    "suspendJobs": "berth-suspend-jobs"}
+    "suspendJobs": "berth-suspend-jobs", "passBudgets": "berth-pass-budgets"}
 NODE_CLAIMS = {"nodeClaims": {"nodeClass": {"group": "karpenter.k8s.aws", "kind": "EC2NodeClass", "name": "default"}}}
 CLUSTER_API = {"clusterAPI": {"namespace": "machines", "groups": [{"name": "gpu"}]}}
 REQUESTS = {"provisioningRequests": {"class": "queued-provisioning.gke.io", "namespace": "a", "maxRunSeconds": "2h"}}
@@ -155,8 +155,8 @@ class Checks:
             ({"pools": "auto"}, {"buyNodes": True, "clusterAPI": False}, providers - {"clusterAPI"}),
             ({"pools": "auto"}, {"buyNodes": False}, set()),
             ({"ownedDeviceDrivers": ["gpu.example.com"]}, {}, {"allocateDevices"}),
-            ({"queue": {"guarantees": {"a": {"H100": 8}}}}, {}, {"suspendJobs"}),
-            ({"queue": {"guarantees": {"a": 8}}}, {"suspendJobs": False}, set()),
+            ({"queue": {"guarantees": {"a": {"H100": 8}}}}, {}, {"suspendJobs", "passBudgets"}),
+            ({"queue": {"guarantees": {"a": 8}}}, {"suspendJobs": False, "passBudgets": False}, set()),
             ({}, dict.fromkeys(RIGHTS, True), set(RIGHTS))]
         wrong = [case for case in cases if rights(self.render({"configuration": case[0], **case[1]})) != case[2]]
         self.check("rights follow from the configuration, unless a value overrides them", not wrong, wrong)

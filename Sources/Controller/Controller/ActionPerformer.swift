@@ -43,7 +43,7 @@ struct ActionPerformer: Sendable {
             }
         case .evict(_, let reason):
             return await Self.result { () async throws(KubernetesError) in
-                try await self.evict(target, reason, loss)
+                try await self.evict(target, reason, loss, passingBudget: action.passesBudget)
             }
         case .nominate(_, let node):
             return await Self.result { () async throws(KubernetesError) in
@@ -170,9 +170,15 @@ struct ActionPerformer: Sendable {
     }
 
     private func evict(
-        _ target: PodTarget, _ reason: EvictionReason, _ loss: JobLosses.Loss?
+        _ target: PodTarget, _ reason: EvictionReason, _ loss: JobLosses.Loss?, passingBudget: Bool
     ) async throws(KubernetesError) -> ActionResult {
-        try await self.client.evict(target.key.namespace, target.key.name, uid: target.uid)
+        do throws(KubernetesError) {
+            try await self.client.evict(target.key.namespace, target.key.name, uid: target.uid)
+        } catch {
+            // The API server answers 429 for a budget that is used up, and 500 for overlapping ones.
+            guard passingBudget, [429, 500].contains(error.status?.code) else { throw error }
+            _ = try await self.client.delete(self.path(target), preconditions: ["uid": .string(target.uid)])
+        }
         // The eviction counts as successful even if the event cannot be written.
         try? await ClusterEvent(evicted: target, reason, loss, fault: self.fault, isForDrain: self.isForDrain).create(
             with: self.client, at: self.timestamp(), by: self.instance)

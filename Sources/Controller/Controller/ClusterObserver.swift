@@ -37,16 +37,10 @@ final class ClusterObserver {
         self.podReader = ObservedPodReader(configuration: configuration)
     }
 
-    /// An observer with the same settings that has seen nothing.
-    func restarted() -> ClusterObserver {
-        ClusterObserver(configuration: self.configuration, buysNodes: self.buysNodes, isDryRun: self.isDryRun)
-    }
-
-    /// The same for a controller that may not suspend Jobs.
-    func withoutSuspensions() -> ClusterObserver {
-        var configuration: BerthConfiguration = self.configuration
-        configuration.maySuspendJobs = false
-        return ClusterObserver(configuration: configuration, buysNodes: self.buysNodes, isDryRun: self.isDryRun)
+    /// An observer that has seen nothing, by default with the same settings.
+    func restarted(with configuration: BerthConfiguration? = nil) -> ClusterObserver {
+        ClusterObserver(
+            configuration: configuration ?? self.configuration, buysNodes: self.buysNodes, isDryRun: self.isDryRun)
     }
 
     /// The number of objects or fields in the cluster that cannot be used.

@@ -147,7 +147,9 @@ public actor Controller {
     /// allows, and releases the lease.
     public func run() async throws(KubernetesError) {
         let served = try await PlanningResources(servedBy: self.client)
-        if try await !self.hasRightToSuspendJobs() { self.observer = self.observer.withoutSuspensions() }
+        if let allowed = try await self.configurationWithinRights() {
+            self.observer = self.observer.restarted(with: allowed)
+        }
         var paths = await served.paths + self.requestPaths(among: served)
         if self.buysNodes { paths.append(LaunchClaimObject.collection(self.options.leaseNamespace)) }
         self.paths = paths

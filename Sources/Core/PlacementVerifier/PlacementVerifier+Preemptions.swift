@@ -20,7 +20,9 @@ extension PlacementVerifier {
                 }
             }
         }
-        violations += self.budgetViolations(victims) + self.tornGangs(plan, victims)
+        let takenBack: [PodKey] = plan.preemptions.flatMap(\.disruptions).filter(\.isForGuarantee).flatMap(\.pods)
+        let deletable: [PodKey] = self.pods(takenBack).filter(\.budgetYields).map(\.key)
+        violations += self.budgetViolations(victims.subtracting(deletable)) + self.tornGangs(plan, victims)
         let places = plan.preemptions.flatMap(\.reservations)
         return violations + self.roomViolations(of: places, after: plan.assignments, without: victims)
     }

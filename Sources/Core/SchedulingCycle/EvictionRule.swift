@@ -9,6 +9,8 @@ struct EvictionRule {
     let mayPreempt: Bool
     /// Set if the victims must be borrowers: in a take-back, and in a search for the victims of work that `sparesGuarantees`.
     var excess: ExcessLedger?
+    /// Set if a take-back finds too few victims that their disruption budgets allow.
+    var passesBudgets: Bool = false
     /// Empty without guarantees.
     let owner: String
     /// Whether the workload evicts no guaranteed work of other teams. See `PodState.isOutsideGuarantees`.
@@ -52,6 +54,11 @@ struct EvictionRule {
         guard let excess, case let pods = pods() else { return true }
         return excess.covers(pods)
             && !pods.contains { $0.priority > self.lowestPriority && $0.isSparedByLowerPriorities }
+    }
+
+    /// Whether these pods may go although their budgets forbid it. A team's own budgets always hold.
+    func passesBudgets(of pods: [PodState]) -> Bool {
+        self.passesBudgets && !pods.contains { self.rules.policy.owner(of: $0) == self.owner }
     }
 
     /// Whether a take-back may evict the minimum of an elastic gang. A gang of a higher priority must borrow even without

@@ -182,7 +182,8 @@ struct ScriptedCluster: LoopWorld {
         case "delete": self.beginTermination(of: try self.knownPod(&line))
         case "budget":
             let budget: DisruptionBudget = DisruptionBudget(
-                namespace: "ml", name: "all", selector: LabelSelector([]), disruptionsAllowed: 1)
+                namespace: "ml", name: "all", selector: LabelSelector([]),
+                disruptionsAllowed: try line.count("allows") ?? 1)
             self.events.append(.budgetsChanged([budget]))
         case "lag": self.laggingNodes.insert(NodeName(try line.name()))
         case "update":
@@ -283,6 +284,7 @@ struct ScriptedCluster: LoopWorld {
             state: state, uid: "uid-\(self.version)", version: 0, mechanism: line.flag("gated") ? .gate : .binding)
         if line.flag("ordinary") { pod.mechanism = .scheduler }
         if line.flag("extended") { (pod.mechanism, pod.asksExtender) = (.scheduler, true) }
+        pod.state.stopCost.mayBeDeleted = line.flag("deletable")
         if line.flag("recorded") { pod.state.stopCost.startTerms = .stoppable }
         if line.flag("guarded") { self.guarded.insert(state.key) }
         if line.flag("unreachable") { self.unreachablePods.insert(state.key) }
@@ -453,7 +455,8 @@ struct ScriptedCluster: LoopWorld {
             if pod.mechanism == .gate { pod.isPinnedByUs = true }
             self.put(pod)
         case .evict(_, let reason):
-            let verb: String = action.suspendsJob ? "suspend the Job of" : "evict"
+            let verb: String =
+                action.suspendsJob ? "suspend the Job of" : action.passesBudget ? "evict or delete" : "evict"
             self.note("\(verb) \(pod.state.key.name): \(String(describing: reason).prefix { $0 != "(" })")
             guard !self.lingeringPods.contains(pod.state.key) else { return self.beginTermination(of: pod) }
             self.remove(pod.state.key)

@@ -86,6 +86,13 @@ extension Auditor {
         }
     }
 
+    /// Reports a budget that is passed for another cause than a take-back, or without the hour's warning.
+    mutating func checkDeletion(of pod: ObservedPod, _ reason: EvictionReason, _ world: ChaosWorld) {
+        let isWarned: Bool = world.now - (self.warnedMillis[pod.uid] ?? world.now) >= Self.warningMillis
+        if case .aboveGuarantee = reason, isWarned, pod.state.stopCost.startTerms == .stoppable { return }
+        self.report("the disruption budget of \(pod.state.key) is passed as \(reason) at \(world.now)")
+    }
+
     private mutating func checkMark(of pod: ObservedPod, _ reason: EvictionReason, _ world: ChaosWorld) {
         guard pod.state.refusesDisruption else { return }
         self.report("\(pod.state.key) has do-not-disrupt, and is evicted as \(reason) at \(world.now)")

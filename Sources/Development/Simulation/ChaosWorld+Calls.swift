@@ -115,7 +115,11 @@ extension ChaosWorld {
             return copy.evict(target.key, uid: target.uid)
         case .evict(_, let reason):
             let pod = self.store.pod(target.key, uid: target.uid)
-            let result = self.store.evict(target.key, uid: target.uid)
+            var result = self.store.evict(target.key, uid: target.uid)
+            if action.passesBudget, result != .succeeded, self.store.guards[target.key] != .policy, let pod {
+                self.auditor.checkDeletion(of: pod.observed, reason, self)
+                result = self.store.evictPastBudgets(target.key, uid: target.uid)
+            }
             if result == .succeeded, let pod, !pod.state.isTerminating {
                 self.auditor.checkEviction(of: pod.observed, reason, self)
             }

@@ -138,7 +138,7 @@ extension ChaosWorld {
             if node != self.store.nodes[name] { self.store.put(node) }
             return .succeeded
         case .mark(let target, let mark):
-            if mark.stopsServiceFor != nil { self.auditor.warnedMillis[target.uid] = self.now }
+            if mark.stopsServiceFor ?? mark.passesBudgetFor != nil { self.auditor.warnedMillis[target.uid] = self.now }
             return self.store.pods[target.key]?.observed.uid == target.uid ? .succeeded : .notFound
         }
     }

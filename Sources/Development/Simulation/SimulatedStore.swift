@@ -283,6 +283,10 @@ struct SimulatedStore {
             self.budgets[index].disruptionsAllowed -= 1
             self.changes.append(.budgets(self.budgets))
         }
+        return self.evictPastBudgets(key, uid: uid)
+    }
+
+    mutating func evictPastBudgets(_ key: PodKey, uid: String) -> ActionResult {
         self.evictedUIDs.insert(uid)
         return self.delete(key, uid: uid)
     }

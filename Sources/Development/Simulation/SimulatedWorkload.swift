@@ -43,6 +43,8 @@ struct SimulatedWorkload {
     var refusesDisruption = false
     /// Whether its team gives each pod the mark `do-not-disrupt` as soon as Berth has placed it.
     var marksRunningPods: Bool = false
+    /// Whether Berth has the right to delete its pods.
+    var mayBeDeleted: Bool = false
     /// Nil for a workload that always replaces lost pods at once.
     var job: SimulatedJob?
     /// What a stop costs as long as the owner replaces the pod.
@@ -135,6 +137,7 @@ struct SimulatedWorkload {
         if self.team != nil, self.mechanism == .scheduler { pod.succession = .placedByOthers }
         pod.refusesDisruption = self.refusesDisruption
         pod.stopCost = self.stopCost
+        pod.stopCost.mayBeDeleted = self.mayBeDeleted
         pod.runTime = RunTime(
             limitSeconds: self.statesRunTime ? self.runSeconds : nil, isService: self.runSeconds == nil)
         if let estimateSeconds { (pod.runTime.estimateSeconds, pod.runTime.isService) = (estimateSeconds, false) }

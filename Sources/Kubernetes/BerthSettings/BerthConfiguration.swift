@@ -31,6 +31,8 @@ public struct BerthConfiguration: Hashable, Sendable {
     package var queue = QueuePolicy.standard
     /// Whether a take-back may suspend Jobs. Not a setting: the controller clears it if it lacks the right.
     package var maySuspendJobs: Bool = true
+    /// Whether a take-back may delete pods, and so pass their disruption budgets. Not a setting either.
+    package var mayPassBudgets: Bool = true
     /// The node pools to buy from for pending pods.
     public var pools: [PoolSettings] = []
     /// Whether the pools are derived from the cluster's own objects (`pools: auto`).

@@ -44,9 +44,10 @@ except that an upgrade does not grant a right that the installed release needs a
 {{- end }}
 {{- $_ := set $rights $name $value }}
 {{- end }}
-{{- /* This right buys nothing, so an upgrade grants it too. */}}
+{{- /* These rights buy nothing, so an upgrade grants them too. */}}
 {{- $hasGuarantees := not (empty (dig "guarantees" nil (dig "queue" nil (.Values.configuration | default dict) | default dict))) }}
-{{- /* The upgrade that removes the guarantees keeps it, so that the new controller can resume the Jobs that the old one has suspended. */}}
+{{- $_ := set $rights "passBudgets" (ternary .Values.passBudgets $hasGuarantees (kindIs "bool" .Values.passBudgets)) }}
+{{- /* The upgrade that removes the guarantees keeps the right to suspend, so that the new controller can resume the Jobs that the old one has suspended. */}}
 {{- if and (not $hasGuarantees) .Release.IsUpgrade }}
 {{- $before := lookup "v1" "ConfigMap" .Release.Namespace "berth" | dig "data" "berth.yaml" "{}" | fromYaml }}
 {{- $hasGuarantees = and (kindIs "map" $before.queue) (not (empty $before.queue.guarantees)) }}

@@ -17,9 +17,10 @@ spec:
   template:
     metadata:
       annotations:
-        {{- /* The controller checks its right to suspend Jobs only at its start. */}}
+        {{- /* The controller checks the rights of take-backs only at its start. */}}
         {{- $suspendJobs := ternary (toString .Values.suspendJobs) "" (kindIs "bool" .Values.suspendJobs) }}
-        {{- $checksum := dict "checksum/configuration" (print (toYaml .Values.configuration) $suspendJobs | sha256sum) }}
+        {{- $passBudgets := ternary (print "passBudgets=" .Values.passBudgets) "" (kindIs "bool" .Values.passBudgets) }}
+        {{- $checksum := dict "checksum/configuration" (print (toYaml .Values.configuration) $suspendJobs $passBudgets | sha256sum) }}
         {{- /* Each pod carries its configuration. With the ConfigMap, an old pod that restarts would read the new one. */}}
         {{- $configuration := dict "berth.yaml" (print (toYaml .Values.configuration) "\n") }}
         {{- merge $checksum $configuration (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}

@@ -7,9 +7,10 @@ extension CheckpointMark {
     var timeText: String { self.byMillis.map(Timestamp.text) ?? "unknown" }
 
     func events(for target: PodTarget) -> [ClusterEvent] {
-        if let holder = self.stopsServiceFor {
-            return ClusterEvent.warnings(ofLast: target, for: holder, at: self.timeText)
-        }
+        let warnings: [ClusterEvent] =
+            (self.stopsServiceFor.map { ClusterEvent.warnings(ofLast: target, for: $0, at: self.timeText) } ?? [])
+            + (self.passesBudgetFor.map { ClusterEvent.warnings(ofBudgetOf: target, for: $0, at: self.timeText) } ?? [])
+        guard warnings.isEmpty else { return warnings }
         return [
             ClusterEvent(
                 apiVersion: "v1", kind: "Pod", namespace: target.key.namespace, name: target.key.name, uid: target.uid,

@@ -56,6 +56,21 @@ extension ClusterEvent {
         }
     }
 
+    /// Tells both teams that a take-back will pass the disruption budget of a borrower at this time.
+    static func warnings(ofBudgetOf borrower: PodTarget, for holder: PodTarget, at time: String) -> [ClusterEvent] {
+        let stop: String =
+            "the pod runs on borrowed GPUs that \(borrower.tenant.name(ofNamespace: holder.key.namespace)) needs back; its "
+            + "PodDisruptionBudget holds only until \(time); to keep the pod, raise the guarantee of its namespace"
+        let wait: String =
+            "a PodDisruptionBudget of \(holder.tenant.name(ofNamespace: borrower.key.namespace)) covers pods on borrowed "
+            + "GPUs; Berth has warned them, and takes the GPUs back by \(time)"
+        return [(borrower, "BudgetWillBePassed", stop), (holder, "WaitsForBudget", wait)].map { pod, reason, note in
+            ClusterEvent(
+                apiVersion: "v1", kind: "Pod", namespace: pod.key.namespace, name: pod.key.name, uid: pod.uid,
+                reason: reason, note: note, isWarning: true, action: "Evicting")
+        }
+    }
+
     /// The warning for a pod that Berth has placed on a spot node although a stop ends its work.
     init(endingOnSpot target: PodTarget, _ cost: StopCost, _ node: NodeName) {
         self.init(

@@ -17,29 +17,6 @@ extension Controller {
     /// The pause before a failed patch is repeated.
     private static let resumePause: Duration = .seconds(2)
 
-    /// Whether Berth may suspend Jobs. Only asked if there are guarantees; a dry run plans as if it might.
-    func hasRightToSuspendJobs() async throws(KubernetesError) -> Bool {
-        guard !self.configuration.queue.guarantees.isEmpty, !self.options.isDryRun else { return true }
-        let path: ResourcePath = ResourcePath(apiVersion: "authorization.k8s.io/v1", plural: "selfsubjectaccessreviews")
-        for verb in ["get", "patch"] {
-            let review: JSONTree = [
-                "apiVersion": "authorization.k8s.io/v1", "kind": "SelfSubjectAccessReview",
-                "spec": ["resourceAttributes": ["verb": .string(verb), "group": "batch", "resource": "jobs"]],
-            ]
-            do throws(KubernetesError) {
-                if try await self.client.create(review, in: path).root["status"]?["allowed"]?.boolean == true {
-                    continue
-                }
-            } catch {
-                guard error.status?.isFinal == true else { throw error }
-            }
-            self.journal.log(
-                .info, "no right to suspend Jobs, so those with few retries do not borrow", [("verb", verb)])
-            return false
-        }
-        return true
-    }
-
     func noteSuspendedJobs(in changes: ClusterCache.Changes) {
         for job in changes.objects
         where job.kind == "Job" && job.apiVersion == "batch/v1" && JobSuspension.isMarked(job) {

@@ -19,7 +19,8 @@ extension ClusterView {
         }
         if cause == .retiredNode, self.awaitsExpiryTurn(pods) { return false }
         // A pod that a fault has made unready may go although its budget is used up. Only the API server can tell.
-        return (ledger.obstacle(to: pods, for: cause) == nil || cause == .repair && pods.count == 1)
+        return
+            (ledger.obstacle(to: pods, for: cause, passingBudgets: true) == nil || cause == .repair && pods.count == 1)
             && !pods.contains { self.decisions.isLeftAlone($0.key, self.now) }
     }
 

@@ -31,6 +31,8 @@ struct Disruption: Sendable {
         var confirmed: Set<PodKey> = []
         var needsNotice: Bool = false
         var hasWarnedService: Bool = false
+        /// The pods whose disruption budgets hold only until the end of the warning.
+        var warnedOfBudgets: Set<PodKey> = []
         /// Whether the pods may stop because of the disruption: they have had a checkpoint notice, or a call.
         var hasBegun: Bool = false
 
@@ -55,7 +57,8 @@ struct Disruption: Sendable {
 
     /// The time for a checkpoint. It is what a spot interruption leaves.
     static let noticeMillis: Int64 = 90_000
-    /// The time for a team to find other GPUs, before a take-back evicts the last ready replica of its service.
+    /// The time for a team to find other GPUs, before a take-back evicts the last ready replica of its service, or
+    /// passes a disruption budget.
     static let warningMillis: Int64 = 3_600_000
 
     let cause: EvictionCause
@@ -160,7 +163,7 @@ struct Disruption: Sendable {
         for wave in self.waves {
             times += wave.checks.values.map(\.deadline)
             if case .notice(let end) = wave.stage { times.append(end) }
-            if wave.stage == .turn { times.append(self.turns.next) }
+            if wave.stage == .turn || wave.awaitsBudgets { times.append(self.turns.next) }
         }
         for node in self.frees.values {
             times += [

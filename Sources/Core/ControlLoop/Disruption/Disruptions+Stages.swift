@@ -31,7 +31,7 @@ extension Disruptions {
         if !view.isBlind, let steps = self.advanceNodes(of: number, holds, view) { return steps }
 
         let due: [Int] = entry.dueWaves(view)
-        guard !due.isEmpty else { return nil }
+        guard !due.isEmpty else { return self.giveTurnsWithinBudgets(of: number, holds, view) }
         guard entry.isValid(due.map { entry.waves[$0] }, holds, view) else {
             let steps: [Step] = self.callOff(number, view)
             return steps.isEmpty ? self.drop(due.flatMap { entry.waves[$0].pods.keys }, from: number) : steps
@@ -49,6 +49,7 @@ extension Disruptions {
             self.entries.filter { $0.key > number }.values.flatMap(\.waves).filter { !$0.hasBegun && $0.stage != .turn }
                 .flatMap(\.pods.keys))
         let steps: [Step] = waves.flatMap { entry.waves[$0].advance(for: entry.move, staying: later, view) }
+        if entry.waves.contains(where: \.awaitsBudgets) { entry.turns.next = view.now }
         if waves.contains(where: { entry.waves[$0].isCalled }) {
             entry.room?.end = view.now + view.configuration.leavingMillis
         }
@@ -149,7 +150,9 @@ extension Disruption.Wave {
         let keepsService: Bool = self.pods.contains { key, reason in
             view.pods[key].map { view.mustKeepService(of: $0.state, reason) } == true
         }
-        return self.checks.isEmpty && !self.needsNotice && !keepsService ? self.call(view) : []
+        return self.checks.isEmpty && !self.needsNotice && !keepsService
+            && view.podsKeptByBudgets(in: self.pods).isEmpty
+            ? self.call(view) : []
     }
 
     /// - Parameter later: Pods whose eviction is not counted.
@@ -160,10 +163,14 @@ extension Disruption.Wave {
         if exchange(&self.stage, with: .dryRuns) != .dryRuns { self.beginDryRuns(view) }
         guard self.checks.isEmpty else { return [] }
         let last: Set<PodKey> = self.hasWarnedService ? [] : view.lastReplicas(takenBackBy: self.pods, staying: later)
-        if self.needsNotice || !last.isEmpty {
-            let end: Instant = view.now + (last.isEmpty ? Disruption.noticeMillis : Disruption.warningMillis)
+        let kept: Set<PodKey> = view.podsKeptByBudgets(in: self.pods)
+        let warns: Bool = !last.isEmpty || !kept.isEmpty && !self.hasWarnedService
+        // One warning is enough, or a team could gain an hour with each new budget.
+        self.warnedOfBudgets.formUnion(kept)
+        if self.needsNotice || warns {
+            let end: Instant = view.now + (warns ? Disruption.warningMillis : Disruption.noticeMillis)
             (self.stage, self.needsNotice, self.hasWarnedService, self.hasBegun) = (
-                .notice(until: end), false, !last.isEmpty, last.isEmpty
+                .notice(until: end), false, warns, !warns
             )
             return self.steps(view) { .notify($0, $1, by: end, stopsService: last.contains($0.state.key)) }
         }
@@ -198,7 +205,10 @@ extension Disruption.Wave {
             view.pods[key].map { reason.suspendsJob(of: $0.state) } == true
         }
         guard view.configuration.triesEvictions, self.pods.count > 1 || self.needsNotice || suspends else { return }
-        self.checks = self.pods.filter { view.pods[$0.key]?.standInOwner == nil }.mapValues { _ in RetryState() }
+        let kept: Set<PodKey> = view.podsKeptByBudgets(in: self.pods).union(self.warnedOfBudgets)
+        self.checks = self.pods.filter { view.pods[$0.key]?.standInOwner == nil && !kept.contains($0.key) }.mapValues {
+            _ in RetryState()
+        }
     }
 
     private func steps(

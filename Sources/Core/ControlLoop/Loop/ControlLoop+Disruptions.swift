@@ -68,13 +68,18 @@ extension ControlLoop {
                 var mark: CheckpointMark = CheckpointMark(
                     node: node, byMillis: self.configuration.wallTime(at: time).millis)
                 (mark.eviction, mark.isForDrain) = (reason, self.isDrain(behind: reason))
-                if stopsService, case .aboveGuarantee(let holder) = reason {
-                    mark.stopsServiceFor = self.pods[holder]?.target
+                if case .aboveGuarantee(let holder) = reason {
+                    if stopsService { mark.stopsServiceFor = self.pods[holder]?.target }
+                    if self.disruptions.passesBudget(of: pod.state.key) {
+                        mark.passesBudgetFor = self.pods[holder]?.target
+                    }
                 }
                 self.checkpointMarks.tell(pod.target, mark)
             case .call(let pod, let reason):
                 self.noteEviction(of: pod, reason)
-                self.decisions.evict(pod, because: reason, &self.outbox, self.now)
+                self.decisions.evict(
+                    pod, because: reason, passingBudget: self.disruptions.passesBudget(of: pod.state.key), &self.outbox,
+                    self.now)
             case .decline(let gang):
                 self.methods.forGangs.pause(gang, until: self.now + self.configuration.leavingMillis, self.now)
                 self.outbox.requestCycle()

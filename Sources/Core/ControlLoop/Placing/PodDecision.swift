@@ -17,6 +17,8 @@ struct PodDecision: Hashable {
     var call = RetryState()
     /// Whether the result of the action is unknown. The next step is then to read the pod from the API server.
     var isInDoubt = false
+    /// See `Action.passesBudget`.
+    var passesBudget: Bool = false
     /// Whether the API server has rejected the action. The action is not retried, and the decision ends once no earlier
     /// call can still arrive.
     var isRefused = false

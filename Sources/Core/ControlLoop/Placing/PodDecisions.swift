@@ -75,8 +75,11 @@ struct PodDecisions: Sendable {
     }
 
     /// Records the eviction, and requests it. Only a step of `Disruptions` leads here.
-    mutating func evict(_ pod: ObservedPod, because reason: EvictionReason, _ outbox: inout Outbox, _ now: Instant) {
+    mutating func evict(
+        _ pod: ObservedPod, because reason: EvictionReason, passingBudget: Bool, _ outbox: inout Outbox, _ now: Instant
+    ) {
         self.assumeEviction(of: pod.state.key, because: reason)
+        self.table[pod.state.key]?.passesBudget = passingBudget
         self.carryOut(on: pod, &outbox, now)
     }
 
@@ -132,7 +135,8 @@ struct PodDecisions: Sendable {
         case nil: return
         }
         let suspends: Bool = self.evictions[key]?.suspendsJob(of: pod.state) ?? false
-        self.table[key]?.call.begin(outbox.ask(action, suspendingJob: suspends, now))
+        let passes: Bool = self.table[key]?.passesBudget ?? false
+        self.table[key]?.call.begin(outbox.ask(action, suspendingJob: suspends, passingBudget: passes, now))
     }
 
     // MARK: Retries

@@ -36,6 +36,8 @@ public struct Action: Hashable, Sendable {
     package internal(set) var isDryRun = false
     /// Whether an eviction is carried out by suspending the pod's Job, which the caller then resumes.
     package internal(set) var suspendsJob = false
+    /// Whether the pod is deleted if a disruption budget refuses its eviction.
+    package internal(set) var passesBudget: Bool = false
 
     public init(id: ActionID, kind: Kind) {
         self.id = id

@@ -21,9 +21,11 @@ struct Outbox: Sendable {
 
     // MARK: Requests
 
-    mutating func ask(_ kind: Action.Kind, suspendingJob: Bool = false, _ now: Instant) -> ActionID {
+    mutating func ask(
+        _ kind: Action.Kind, suspendingJob: Bool = false, passingBudget: Bool = false, _ now: Instant
+    ) -> ActionID {
         var action = Action(id: self.nextActionID(), kind: kind)
-        action.suspendsJob = suspendingJob
+        (action.suspendsJob, action.passesBudget) = (suspendingJob, passingBudget)
         self.podCalls[action.id] = (action, now)
         self.output.actions.append(action)
         return action.id

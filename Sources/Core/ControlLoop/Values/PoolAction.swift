@@ -51,6 +51,8 @@ public struct CheckpointMark: Hashable, Sendable {
     package var isForDrain: Bool = false
     /// Set if the pod's service loses its last ready replica: the pod for which a guarantee is taken back.
     package var stopsServiceFor: PodTarget?
+    /// The same if the pod's disruption budget holds only until then.
+    package var passesBudgetFor: PodTarget?
 
     public init(node: NodeName, byMillis: Int64?, comesBack: Bool = false) {
         self.node = node

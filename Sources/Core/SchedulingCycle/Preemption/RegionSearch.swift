@@ -140,7 +140,8 @@ struct RegionSearch {
         return units.filter { unit in
             let (pods, goesWhole) = (victims.pods(of: [unit]), gangs.contains(unit.group))
             if isTakeBack {
-                guard ledger.obstacle(to: pods, for: .guarantee) == nil,
+                let passes: Bool = self.search.rule.passesBudgets(of: pods)
+                guard ledger.obstacle(to: pods, for: .guarantee, passingBudgets: passes) == nil,
                     excess?.spend(pods, of: goesWhole ? unit.group : nil) != false
                 else { return false }
                 ledger.keepRetriesForCrash(of: pods)

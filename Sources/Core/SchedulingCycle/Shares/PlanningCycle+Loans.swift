@@ -346,5 +346,7 @@ extension PlanningCycle {
         pod.stopCost.peerLoss == .goesOn && pod.group.flatMap(self.snapshot.group)?.minMember ?? 0 == 0
     }
 
-    private func hasBudget(_ pod: PodState) -> Bool { self.snapshot.budgets.contains { $0.covers(pod) } }
+    private func hasBudget(_ pod: PodState) -> Bool {
+        !pod.budgetYields && self.snapshot.budgets.contains { $0.covers(pod) }
+    }
 }

@@ -88,6 +88,9 @@ extension PlanningCycle {
             if let victims = self.victims(self.search(for: unit.subject, on: nodes, under: rule)) { return victims }
         }
         rule.excess = excess
+        if let victims = self.victims(self.search(for: unit.subject, on: nodes, under: rule)) { return victims }
+        guard self.preemption.hasCoveredPods else { return nil }
+        rule.passesBudgets = true
         return self.victims(self.search(for: unit.subject, on: nodes, under: rule))
     }
 

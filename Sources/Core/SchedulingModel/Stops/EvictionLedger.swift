@@ -22,7 +22,9 @@ package struct EvictionLedger: Sendable {
     }
 
     /// What keeps these pods from being evicted together; nil if nothing does. A budget is named last.
-    package func obstacle(to pods: [PodState], for cause: EvictionCause) -> Protection? {
+    ///
+    /// - Parameter passingBudgets: Whether the budgets that yield to a take-back do not count. See `PodState.budgetYields`.
+    package func obstacle(to pods: [PodState], for cause: EvictionCause, passingBudgets: Bool = false) -> Protection? {
         for pod in pods {
             let isYoung =
                 self.minRunSeconds > 0 && pod.runningSinceSeconds.addingSaturated(self.minRunSeconds) > self.nowSeconds
@@ -33,7 +35,8 @@ package struct EvictionLedger: Sendable {
             let later = cause.leavesRetries ? Self.lostInCrash(of: counted) : []
             if !self.jobLosses.endedJobs(byEvicting: counted + later).isEmpty { return .retries }
         }
-        return cause.respects.contains(.budget) && !self.budgetsAllow(pods) ? .budget : nil
+        let bound: [PodState] = passingBudgets && cause == .guarantee ? pods.filter { !$0.budgetYields } : pods
+        return cause.respects.contains(.budget) && !self.budgetsAllow(bound) ? .budget : nil
     }
 
     /// The members of a gang fail together. Of a Job's other pods, one fails.

@@ -34,6 +34,11 @@ extension PodState {
         return isEnding && !self.stopCost.hasConsent ? .noSuccessor : nil
     }
 
+    /// Whether a take-back passes the pod's disruption budget after an hour's warning. Only a replica may start on such terms.
+    package var budgetYields: Bool {
+        self.stopCost.mayBeDeleted && (self.node == nil ? self.replica != nil : self.mustReturnLoan)
+    }
+
     /// Whether a take-back must leave the pod's Job enough retries.
     var keepsRetriesInTakeBack: Bool { self.needsRetriesForTakeBack && (!self.mustReturnLoan || self.hasSpentRetries) }
 

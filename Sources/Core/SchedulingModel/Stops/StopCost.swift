@@ -124,6 +124,9 @@ package struct StopCost: Hashable, Sendable {
 
     package var startTerms: StartTerms = .unrecorded
 
+    /// Whether Berth has the right to delete the pod, which no disruption budget prevents.
+    package var mayBeDeleted: Bool = false
+
     /// Set if the pod gets no successor, but says that a launcher outside the cluster starts it again: the time between its
     /// checkpoints. Berth believes that for spot, and for nothing else.
     package var relaunchCheckpointSeconds: Int32?

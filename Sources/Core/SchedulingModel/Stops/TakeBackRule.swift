@@ -28,7 +28,9 @@ package struct TakeBackRule {
     /// What protects any of these pods, which stop together; nil if nothing does. A budget is named first.
     package func obstacle(to pods: some Collection<PodState>) -> Protection? {
         if self.time == .now, pods.contains(where: \.isProtected) { return .notPreemptible }
-        if pods.contains(where: { pod in self.budgets.contains { $0.covers(pod) } }) { return .budget }
+        if pods.contains(where: { pod in !pod.budgetYields && self.budgets.contains { $0.covers(pod) } }) {
+            return .budget
+        }
         for pod in pods {
             if let lasting = self.time == .now ? pod.obstacleToReturn : pod.obstacleToTakeBack { return lasting }
         }

@@ -47,6 +47,8 @@ public final class IncrementalImporter {
     var expansions: [String: WorkloadExpansion] = [:]
     var workloadDependencies = DependencyTracker<WorkloadExpansion.Entry>()
     var staleNamespaces: Set<String> = []
+    /// The budgets whose pods were told, without what they allow.
+    var reviewedBudgets: Set<DisruptionBudget> = []
     var lateQuotas: LateMemberQuotas = LateMemberQuotas()
     /// Namespaces whose new pods were checked against quotas.
     var reviewedNamespaces: Set<String> = []
@@ -129,6 +131,7 @@ public final class IncrementalImporter {
         self.importGangs(&changes)
         self.reviewLateMembers()
         if changes.budgets != nil { changes.budgets = self.budgets }
+        if let budgets = changes.budgets { self.reviewLateBudgets(budgets) }
         self.updateSurroundings(&changes)
     }
 
