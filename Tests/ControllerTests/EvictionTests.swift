@@ -67,6 +67,7 @@ struct EvictionTests {
         #expect((await self.evict("kept", uid: uid, reason, passingBudget: passes) == .succeeded) == passes)
         let pods = try await client.list(.pods).objects
         #expect(pods.contains { $0.value["metadata"]?["deletionTimestamp"] == nil } == !passes)
+        #expect(pods.allSatisfy { JSONTree($0.value).text.contains("DisruptionTarget") == passes })
     }
 
     @Test("a pod that was not evicted has no such event")

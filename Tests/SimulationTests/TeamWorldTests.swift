@@ -56,6 +56,8 @@ struct TeamWorldTests {
         (world.store.pools, world.cloud) = ([], SimulatedCloud(pools: [], seller: .cloud))
         for name in ["n0", "n1", "n2"] { world.store.put(NodeState.simulated(name, Hardware(devices: 8), rack: "a")) }
         world.relist(0)
+        // A plan at second 0 does not know the time, and so has no guarantees.
+        world.pass(seconds: 1)
         return world
     }
 

@@ -172,17 +172,48 @@ struct ActionPerformer: Sendable {
     private func evict(
         _ target: PodTarget, _ reason: EvictionReason, _ loss: JobLosses.Loss?, passingBudget: Bool
     ) async throws(KubernetesError) -> ActionResult {
+        let grace: Int64? = self.shortenedGraceSeconds(of: target, reason)
         do throws(KubernetesError) {
-            try await self.client.evict(target.key.namespace, target.key.name, uid: target.uid)
+            try await self.client.evict(target.key.namespace, target.key.name, uid: target.uid, graceSeconds: grace)
         } catch {
             // The API server answers 429 for a budget that is used up, and 500 for overlapping ones.
-            guard passingBudget, [429, 500].contains(error.status?.code) else { throw error }
-            _ = try await self.client.delete(self.path(target), preconditions: ["uid": .string(target.uid)])
+            guard passingBudget, let status = error.status, [429, 500].contains(status.code),
+                status.message.lowercased().replacing(" ", with: "").contains("disruptionbudget")
+            else { throw error }
+            try await self.delete(target, graceSeconds: grace)
         }
         // The eviction counts as successful even if the event cannot be written.
         try? await ClusterEvent(evicted: target, reason, loss, fault: self.fault, isForDrain: self.isForDrain).create(
             with: self.client, at: self.timestamp(), by: self.instance)
         return .succeeded
+    }
+
+    /// The most time that a pod gets to terminate, if it started as one that returns its GPUs.
+    private static let longestGraceSeconds: Int64 = 3600
+
+    /// Nil if the pod's own grace period applies.
+    private func shortenedGraceSeconds(of target: PodTarget, _ reason: EvictionReason) -> Int64? {
+        guard case .aboveGuarantee = reason, let pod = self.watched(target)?.value,
+            pod["spec"]?["terminationGracePeriodSeconds"]?.integer ?? 0 > Self.longestGraceSeconds
+        else { return nil }
+        let isStoppable: Bool? = pod["status"]?["conditions"]?.elements.contains {
+            $0["type"]?.string == ManifestObject.stoppableCondition && $0["status"]?.string == "True"
+        }
+        return isStoppable == true ? Self.longestGraceSeconds : nil
+    }
+
+    /// Sets the condition that an eviction would, so that a Job's `podFailurePolicy` can tell the deletion from a failure.
+    private func delete(_ target: PodTarget, graceSeconds: Int64?) async throws(KubernetesError) {
+        let condition: JSONTree = [
+            "type": "DisruptionTarget", "status": "True", "reason": "PreemptionByScheduler",
+            "message": "another team needs its guaranteed GPUs",
+            "lastTransitionTime": .string(Timestamp.wholeSeconds(self.timestamp())),
+        ]
+        try await self.client.patch(
+            self.path(target).subresource("status"), .strategic,
+            ["metadata": ["uid": .string(target.uid)], "status": ["conditions": [condition]]])
+        _ = try await self.client.delete(
+            self.path(target), preconditions: ["uid": .string(target.uid)], graceSeconds: graceSeconds)
     }
 
     /// The annotation that records when a pod's nomination was last repeated with the same node.

@@ -216,9 +216,10 @@ public struct KubernetesClient: Sendable {
     /// - Parameter preconditions: The members of the request's `preconditions`: `uid`, `resourceVersion`.
     @discardableResult
     public func delete(
-        _ path: ResourcePath, preconditions: JSONTree? = nil
+        _ path: ResourcePath, preconditions: JSONTree? = nil, graceSeconds: Int64? = nil
     ) async throws(KubernetesError) -> JSONDocument {
         var options: JSONTree = ["kind": "DeleteOptions", "apiVersion": "v1"]
+        options["gracePeriodSeconds"] = graceSeconds.map(JSONTree.integer)
         options["preconditions"] = preconditions
         return try await self.send("DELETE", path.target, body: options)
     }

@@ -1,4 +1,5 @@
 import CapacityPlanner
+import SchedulingCycle
 import SchedulingModel
 
 /// The budget of a service that has no PodDisruptionBudget: a move may take a quarter of its replicas, at least one, and
@@ -168,7 +169,14 @@ extension ClusterView {
     /// Whether the pod is a ready replica that is moved, or taken back without its consent.
     func mustKeepService(of pod: PodState, _ reason: EvictionReason) -> Bool {
         guard pod.replica?.isReady == true else { return false }
-        guard case .aboveGuarantee = reason else { return reason.needsNotice }
+        guard case .aboveGuarantee(let key) = reason else { return reason.needsNotice }
+        // Within a team, a higher priority could preempt the pod at once.
+        let policy: QueuePolicy = self.configuration.planner.queue
+        if let holder = self.pods[key]?.state, holder.priority > pod.priority,
+            policy.owner(of: holder) == policy.owner(of: pod)
+        {
+            return false
+        }
         return !pod.stopCost.hasConsent
     }
 }

@@ -168,7 +168,12 @@ extension Disruption.Wave {
         // One warning is enough, or a team could gain an hour with each new budget.
         self.warnedOfBudgets.formUnion(kept)
         if self.needsNotice || warns {
-            let end: Instant = view.now + (warns ? Disruption.warningMillis : Disruption.noticeMillis)
+            let hourEnds: [Instant] = (warns ? last.union(kept) : []).map { key in
+                let known: Instant? = view.pods[key].flatMap { view.disruptions.warningEnds[$0.uid] }
+                return known.flatMap { view.now < $0 + Disruption.warningMillis ? $0 : nil } ?? view.now
+                    + Disruption.warningMillis
+            }
+            let end: Instant = max(view.now + Disruption.noticeMillis, hourEnds.max() ?? .min)
             (self.stage, self.needsNotice, self.hasWarnedService, self.hasBegun) = (
                 .notice(until: end), false, warns, !warns
             )

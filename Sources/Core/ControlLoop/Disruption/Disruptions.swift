@@ -9,6 +9,15 @@ import SchedulingModel
 ///
 /// Only the leader has disruptions. A new one finishes the scale-down of tainted nodes without running work, and opens the others.
 struct Disruptions: Sendable {
+    /// By pod UID: when the hour of its last warning ends. A take-back that is called off and begins again gives no second hour.
+    private(set) var warningEnds: [String: Instant] = [:]
+
+    /// Only the first warning counts, until it has been over for an hour.
+    mutating func noteWarning(of pod: ObservedPod, until end: Instant, _ now: Instant) {
+        self.warningEnds = self.warningEnds.filter { now < $0.value + Disruption.warningMillis }
+        self.warningEnds[pod.uid] = self.warningEnds[pod.uid] ?? end
+    }
+
     /// What the loop does for a disruption.
     enum Step {
         case keepPlaces([Assignment])

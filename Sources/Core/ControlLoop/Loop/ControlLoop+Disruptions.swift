@@ -70,8 +70,15 @@ extension ControlLoop {
                 (mark.eviction, mark.isForDrain) = (reason, self.isDrain(behind: reason))
                 if case .aboveGuarantee(let holder) = reason {
                     if stopsService { mark.stopsServiceFor = self.pods[holder]?.target }
-                    if self.disruptions.passesBudget(of: pod.state.key) {
+                    // A budget that allows the eviction now may be used up at the end of the hour.
+                    let isWarning: Bool = time > self.now + Disruption.noticeMillis
+                    if self.disruptions.passesBudget(of: pod.state.key)
+                        || isWarning && pod.state.budgetYields && self.ledger().hasBudget(for: pod.state)
+                    {
                         mark.passesBudgetFor = self.pods[holder]?.target
+                    }
+                    if stopsService || mark.passesBudgetFor != nil {
+                        self.disruptions.noteWarning(of: pod, until: time, self.now)
                     }
                 }
                 self.checkpointMarks.tell(pod.target, mark)

@@ -19,8 +19,12 @@ extension PodState {
         // The job for which Kueue has reserved nodes may be stoppable, so no replica yields in its place.
         let isFirm: Bool = !self.yieldsToGuarantees && !self.isBriefJob && self.standIn?.cause != .admitted
         // A team could otherwise remove a mark, start more firm work, and set the mark again.
-        return isFirm || self.stopCost.startTerms == .protected
-            ? .firm : FillRank(priority: self.priority, isService: self.yieldsAfterJobs)
+        if isFirm || self.stopCost.startTerms == .protected { return .firm }
+        // A replica that started before the terms keeps its place, unless its priority says that it is to yield.
+        let keepsPlace: Bool =
+            self.stopCost.startTerms == .unrecorded && self.node != nil && self.priority >= 0 && self.yieldsAfterJobs
+            && self.succession == .placedByBerth
+        return FillRank(priority: keepsPlace ? .max : self.priority, isService: self.yieldsAfterJobs)
     }
 
     /// Whether the pod is a replica that Berth can stop, but only after its team's jobs of the same priority.

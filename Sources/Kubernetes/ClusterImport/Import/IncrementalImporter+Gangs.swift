@@ -177,7 +177,7 @@ extension IncrementalImporter {
         let memberCount: Int = gang.members.count { $0.state?.isTerminating == false }
         let isRigid: Bool = resolution.groups.count == 1 && resolution.groups[0].minMember >= max(2, memberCount)
         let frozen: Set<PodKey> = gang.frozenMembers
-        let borrows: Bool = gang.mustReturnLoan
+        let borrows: Bool = gang.mustReturnLoan(in: resolution.groups.first)
         for pod in gang.members {
             guard let state = pod.state else { continue }
             let membership = state.schedulingPhase.countsForGangs ? resolution.memberships[pod.key] : nil
@@ -193,7 +193,9 @@ extension IncrementalImporter {
                 cost.suspension = stopsWhole ? .ofGang : .ofLoosePods
             }
             // Berth may not have placed a launcher, or the member may have been added later.
-            if borrows, !state.usesDevices, cost.startTerms == .unrecorded { cost.startTerms = .stoppable }
+            if borrows, !state.usesDevices || state.node != nil, cost.startTerms != .brief {
+                cost.startTerms = .stoppable
+            }
             let refuses: Bool = pod.hasOwnRefusal || frozen.contains(pod.key)
             guard
                 state.group != membership?.group || state.rank != membership?.rank || state.stopCost != cost
