@@ -181,7 +181,8 @@ let package = Package(
                 "AdmissionWebhook", "BerthSettings", "CZlib", "CloudProviders", "ClusterHistory", "ClusterImport",
                 "ClusterReading", "CommandIO", "ControlLoop", "Controller",
                 "ExtenderDecisions", "GPUUsage", "HTTPServing", "HTTPTransport", "KubernetesAPI", "KubernetesClient",
-                "PlanPage", "PlanReport", "Primitives", "PrometheusClient", "SchedulerExtender", "SchedulingModel",
+                "LoopImport", "PlanPage", "PlanReport", "Primitives", "PrometheusClient", "SchedulerExtender",
+                "SchedulingModel",
                 "Services",
             ]),
         module(

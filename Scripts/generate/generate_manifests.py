@@ -58,7 +58,7 @@ class Rendered(NamedTuple):
 def render(*arguments: str) -> dict[tuple[str, str], Rendered]:
     """The chart's objects by kind and name, with their comments."""
     command = ["helm", "template", "berth", str(CHART), "--namespace=berth-system", "--kube-version=1.36.0",
-               "--no-hooks", "--set=pageAccess=open", *arguments]
+               "--no-hooks", "--set=pageAccess=open", "--set=suspendJobs=false", *arguments]
     printed = subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
     objects: dict[tuple[str, str], Rendered] = {}
     for document in printed.split("---\n# Source: berth/templates/")[1:]:

@@ -48,14 +48,13 @@ struct PoolPurchaseTests {
         #expect(try self.bought([pool] + pods) == ["1 p5.48xlarge"])
     }
 
-    @Test("a limit in dollars holds a gang back and says so; without one the plan warns")
+    @Test("a limit in dollars holds a gang back and says so")
     func spendLimit() {
         let pods = ["a", "b"].map { Manifest.pod($0, gpus: "8", annotations: #"{"berth.dev/pod-group":"g"}"#) }
         let pools = """
             pools: [{name: p, instanceTypes: [p5.48xlarge], zones: [a], capacityTypes: [on-demand], provider: {ec2Fleet: {launchTemplateID: lt-1, subnets: {a: s}}}}]
             aws: {clusterName: test}
             """
-        #expect(self.plan(pods, configuration: pools).contains("NoSpendLimit"))
         let text = self.plan(pods, configuration: pools + "\ncapacity: {maxUSDPerHour: 100}", PlanRun.Request())
         #expect(text.contains("No node is bought for it: 110.08 USD per hour more would exceed the limit of 100.00"))
         var request = PlanRun.Request(atSeconds: 1_800_000_000)

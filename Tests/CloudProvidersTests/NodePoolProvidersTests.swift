@@ -58,6 +58,60 @@ struct NodePoolProvidersTests {
         await #expect(throws: NodePoolError(.invalid)) { try await providers.grow(self.request("shown")) }
     }
 
+    @Test("the machines of a removed pool are deleted through the provider that their launch claim keeps")
+    func removedPool() async throws {
+        var configuration = BerthConfiguration()
+        configuration.pools = [self.pool("old", self.claims)]
+        let environment = ProviderEnvironment(
+            aws: ScriptedWorld([]).environment([:]), kubernetes: self.karpenter.client)
+        _ = try? await NodePoolProviders(configuration, in: environment).grow(self.request("old"))
+        let later = await NodePoolProviders(BerthConfiguration(), in: environment)
+            .recalling(configuration.providerText(of: configuration.pools[0]), in: environment)
+        let machines = try await later.machines(of: "old")
+        #expect(machines.count == 1)
+        try await later.delete(machines.map(\.id), of: "old")
+        #expect(try await self.karpenter.client.list(RecordedWorld.claims).objects.isEmpty)
+    }
+
+    @Test(
+        "a launch claim keeps every kind of provider",
+        arguments: [
+            ProviderSetting.ec2Fleet(launchTemplateID: "lt-1", subnets: ["us-east-1a": "subnet-a"]),
+            .autoScalingGroups([.init(name: "g", zone: "us-east-1a", capacityType: .spot)]),
+            .eksNodegroups(cluster: "c", [.init(name: "g")]),
+            .clusterAPI(.init(namespace: "n", kind: .machinePool, groups: [.init(name: "g")])),
+            .nodeClaims(.init(nodeClass: .init(group: "karpenter.k8s.aws", kind: "EC2NodeClass", name: "c"))),
+            .provisioningRequests(.init(provisioningClass: .atomic, namespace: "n")),
+        ])
+    func storedProvider(provider: ProviderSetting) {
+        var configuration = BerthConfiguration()
+        configuration.aws = AWSSettings(clusterName: "prod", region: "eu-west-1")
+        let read = BerthConfiguration.read(configuration.providerText(of: self.pool("p", provider)), file: "claim")
+        #expect(read.findings == [])
+        #expect(read.configuration.pools.map(\.provider) == [provider])
+        #expect(read.configuration.aws == (provider.isAWS ? configuration.aws : nil))
+    }
+
+    @Test(
+        "a pool that buys single machines needs a limit",
+        arguments: [
+            ("", "", false), (", maxNodes: 4", "", true), (", limits: {nvidia.com/gpu: 8}", "", true),
+            (", maxUSDPerHour: 9", "", true), ("", "capacity: {maxUSDPerMonth: 900}", true),
+        ])
+    func limit(ofPool: String, ofAll: String, isAccepted: Bool) {
+        let text = """
+            apiVersion: berth.dev/v1alpha1
+            kind: BerthConfiguration
+            pools:
+            - {name: p, instanceTypes: [t], zones: [a], provider: {nodeClaims: {nodeClass: {group: g, kind: K, name: c}}}\(ofPool)}
+            - {name: shown, instanceTypes: [t], zones: [a]}
+            - {name: group, instanceTypes: [t], zones: [a], provider: {clusterAPI: {namespace: ns, groups: [{name: g}]}}}
+            \(ofAll)
+            """
+        let errors = BerthConfiguration.read(text, file: "berth.yaml").findings.filter { $0.severity == .error }
+        #expect(errors.map { $0.expected.contains("`maxNodes: 8`") } == (isAccepted ? [] : [true]))
+    }
+
     @Test("a provider that cannot be created reports the reason at each call, and the other pools work")
     func problems() async throws {
         var configuration = BerthConfiguration()

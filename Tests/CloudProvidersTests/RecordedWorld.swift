@@ -30,6 +30,8 @@ final class RecordedWorld: Sendable {
         self.client = KubernetesClient(transport: transport)
     }
 
+    var now: Int64 { self.state.withLock { $0 } }
+
     func pass(seconds: Int64) { self.state.withLock { $0 += seconds } }
 
     func provider(of pool: PoolSettings) async -> NodePoolProviders {

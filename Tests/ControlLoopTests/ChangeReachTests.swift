@@ -86,7 +86,7 @@ struct ChangeReachTests {
     @Test(
         "is not put off for a waiting pod that can use any node, looks at other pods, or is held back",
         arguments: [
-            Self.queued.changed { $0.schedulingPhase = .awaitingMembers },
+            Self.queued.changed { $0.schedulingPhase = .delayed },
             Self.queued.changed { $0.schedulingPhase = .invalid("pinned to a full node") },
             PodState.gpu("queued", count: 0).changed { $0.requests[.cpu] = 1 << 40 },
             Self.queued.changed { $0.constraints.requiredPodAntiAffinity = [World.apart] },

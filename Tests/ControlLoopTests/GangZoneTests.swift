@@ -82,6 +82,29 @@ struct GangZoneTests {
         #expect(world.started.count == 3)
     }
 
+    @Test("if every zone is short, a gang spans them unless it needs one", arguments: ["none", "zone", "EFA"])
+    func allShort(need: String) {
+        var (pods, offerings) = (World.gang("g", 4), ["a", "b", "c"].map { World.offering(in: $0) })
+        for index in pods.indices where need == "EFA" { pods[index].requests[.efa] = 1 }
+        for index in offerings.indices { offerings[index].template.allocatable[.efa] = 4 }
+        var world = World(
+            pods, offerings: offerings, supply: Dictionary(offerings.map { ($0.key, 3) }) { $1 },
+            requiresZone: need == "zone")
+        world.pass(seconds: 120)
+        world.joinAll()
+        #expect(world.bought.count == (need == "none" ? 4 : 0))
+        #expect(world.started.count == (need == "none" ? 4 : 0))
+    }
+
+    @Test("a gang stays in one zone if the last one has all its machines")
+    func lastZone() {
+        let offerings = ["a", "b", "c"].map { World.offering(in: $0) }
+        var world = World(World.gang("g", 4), offerings: offerings, supply: [offerings[0].key: 3, offerings[1].key: 3])
+        world.pass(seconds: 20)
+        world.joinAll()
+        #expect(world.bought == Array(repeating: "box-8 c on-demand", count: 4))
+    }
+
     @Test(
         "a reservation that is too small is filled, and the rest is bought beside it", arguments: [3, nil],
         [false, true])

@@ -99,6 +99,47 @@ struct IdleHolderTests {
     }
 
     @Test(
+        "by default a gang goes after 15 minutes of failed pulls. A Job with too few retries is suspended",
+        arguments: [false, true])
+    func failedPull(lacksRetries: Bool) {
+        var world = Self.world(waits: false) { pod in
+            guard lacksRetries else { return }
+            (pod.state.jobRetries, pod.state.stopCost.suspension) = (JobRetries(job: "g", evictionsLeft: 0), .ofGang)
+        }
+        world.pass(899_000)
+        #expect(Self.evicted(world).isEmpty)
+        world.pass(1000)
+        #expect(Self.evicted(world) == ["g-0.0", "g-1.0"])
+        #expect(world.actions.contains(where: \.suspendsJob) == lacksRetries)
+        world.actions = []
+        world.apply((0..<2).map { .podChanged(Self.member($0, isBound: false, round: 1)) })
+        world.pass(599_000)
+        #expect(Self.bound(world).isEmpty)
+        world.pass(1000)
+        #expect(Self.bound(world).count == 2)
+    }
+
+    @Test("a slow pull is no failure, and its time does not count")
+    func slowPull() {
+        var world = Self.world(Stall(.starting, sinceSeconds: Self.start), waits: false)
+        world.pass(3_600_000)
+        var failing = Self.member(1, stall: Self.noImage)
+        failing.version += 1
+        world.apply(.podChanged(failing))
+        world.pass(899_000)
+        #expect(Self.evicted(world).isEmpty)
+        world.pass(1000)
+        #expect(Self.evicted(world).count == 2)
+    }
+
+    @Test("a gang that has run keeps its nodes when a new member's image fails")
+    func hasRun() {
+        var world = Self.world(waits: false) { $0.state.creationSeconds = Self.start + 3600 }
+        world.pass(7_200_000)
+        #expect(Self.evicted(world).isEmpty)
+    }
+
+    @Test(
         "a start timeout spares a gang that would not queue again, that Kueue manages, or that has started",
         arguments: ["bare pod", "last retry", "Kueue", "crash loop", "restart", "other scheduler"])
     func spared(why: String) {

@@ -80,6 +80,13 @@ struct JoiningWorld {
         while self.machines.count < 100, let machine = self.booting.last { self.join(machine) }
     }
 
+    mutating func pass(seconds: Int) {
+        for _ in 0..<seconds / 10 {
+            self.world.pass(7000)
+            self.settle()
+        }
+    }
+
     mutating func endAll() {
         self.world.apply(exchange(&self.pods, with: []).map { .podRemoved($0.state.key, uid: $0.uid) })
         self.settle()

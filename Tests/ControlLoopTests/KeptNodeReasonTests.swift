@@ -47,12 +47,13 @@ struct KeptNodeReasonTests {
         #expect(Self.reasons([], pool: CapacityWorld.pool(minNodes: 1)) == [.init(.poolMinimum)])
     }
 
-    @Test("an empty node whose pool is no longer configured says so")
+    @Test("an empty node whose pool is no longer configured is not kept")
     func removedPool() {
         var world = CapacityWorld.bought(1, pods: [])
         world.apply(.poolsChanged([]))
         world.pass(600_000)
-        #expect(world.loop.published?.keptNodes.first?.reasons == [.init(.poolRemoved)])
+        #expect(world.loop.published?.keptNodes == [])
+        #expect(world.briefs.contains("taint m1 \(Taint.scaleDown.key)"))
     }
 
     @Test("a node whose devices are in use is not idle")

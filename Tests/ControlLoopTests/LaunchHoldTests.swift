@@ -37,19 +37,6 @@ struct LaunchHoldTests {
         #expect(world.machines.count == 2)
     }
 
-    @Test("the claims of earlier releases, which name only a gang, keep their machines too")
-    func earlierClaims() {
-        var world = World(World.gang("g", 2) + World.gang("h", 2))
-        world.changeLeader {
-            LaunchClaim(
-                token: $0.token, pool: $0.pool, offering: $0.offering, count: $0.count, group: $0.group,
-                sinceMillis: $0.sinceMillis, phase: $0.phase, machines: $0.machines, version: $0.version)
-        }
-        for index in [0, 2, 3, 1] { world.join(world.machines[index]) }
-        #expect(world.machines.count == 4)
-        #expect(world.started.count == 4)
-    }
-
     @Test("a new leader goes on with an unanswered launch that fills the pool, although one of its nodes is there")
     func unanswered() {
         var world = World(World.gang("g", 2), maxNodes: 2)

@@ -390,6 +390,28 @@ struct NeighbourTests {
         #expect(world.briefs.contains("untaint m1 \(Taint.kept.key)"))
     }
 
+    @Test("Karpenter's own free node is kept while a gang counts on it, and no longer")
+    func keepsAwaitedNode() {
+        var configuration = CapacityWorld.configuration(from: .controllerDefaults)
+        configuration.hidesKeptNodes = true
+        let gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: 2)
+        let pods = ["a", "b"].map { Self.pod($0) { $0.group = gang.key } }
+        var free = CapacityWorld.node("free")
+        free.labels["karpenter.sh/nodepool"] = "gpus"
+        var world = CapacityWorld(nodes: [free], pods: pods, groups: [gang], configuration: configuration)
+        world.pass(5000)
+        world.write()
+        world.launch(.launched([MachineID("m1")]))
+        world.write()
+        world.pass(5000)
+        #expect(world.briefs == ["taint free \(Taint.kept.key)"])
+        for action in world.asked { world.answer(action, .succeeded) }
+        free.isHiddenFromKarpenter = true
+        world.apply([.nodeChanged(free)] + pods.map { .podRemoved($0.state.key, uid: $0.uid) })
+        world.pass(5000)
+        #expect(world.briefs.contains("untaint free \(Taint.kept.key)"))
+    }
+
     @Test("a node that waits for the rest of its gang's nodes is hidden from Karpenter")
     func hidesHeldNode() {
         var configuration = CapacityWorld.configuration(from: .controllerDefaults)

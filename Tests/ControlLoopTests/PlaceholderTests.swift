@@ -163,7 +163,7 @@ struct PlaceholderTests {
     func topology(label: String) throws {
         let placeholder = try #require(
             Self.world(nodes: Self.nodes(2, labels: [label: "a"]), requires: label).wanted.first)
-        #expect((placeholder.zoneGroup != nil) == (label != "rack"))
+        #expect(placeholder.zone == (label == "rack" ? nil : .named("a")))
         #expect(placeholder.excludedNodes == (label == "rack" ? Self.nodes(2).map(\.name) : []))
     }
 
@@ -171,8 +171,45 @@ struct PlaceholderTests {
     func efa() {
         var pods = JoiningWorld.gang("g", 2)
         for index in pods.indices { pods[index].requests[.efa] = 4 }
-        let groups = Self.world(pods).wanted.compactMap(\.zoneGroup)
-        #expect(groups.count == 2 && Set(groups).count == 1)
+        #expect(Self.world(pods).wanted.map(\.zone) == [.besides([])])
+    }
+
+    @Test("a gang leaves a zone in which no further node comes, and gives up when no zone is left")
+    func nextZone() {
+        func node(_ name: String, _ zone: String) -> Event {
+            .nodeChanged(.gpu(name, count: 8, labels: [Placeholder.zoneKey: zone]))
+        }
+        var world = Self.world(requires: Placeholder.zoneKey)
+        #expect(world.wanted.map(\.zone) == [.besides([])])
+        world.apply(node("a1", "a"))
+        world.pass(200_000)
+        world.apply(node("a2", "a"))
+        world.pass(200_000)
+        #expect(world.wanted.map(\.zone) == Array(repeating: .named("a"), count: 4))
+        world.pass(101_000)
+        #expect(world.wanted.map(\.zone) == [.besides(["a"])])
+        world.apply(node("b1", "b"))
+        #expect(world.wanted.map(\.zone) == Array(repeating: .named("b"), count: 4))
+        for _ in 0..<2 { world.pass(301_000) }
+        #expect(world.wanted.isEmpty)
+        #expect(world.loop.published?.placeholders[Self.member] != .asked)
+    }
+
+    @Test("a gang begins in a zone that the autoscaler names")
+    func namedZone() {
+        var pool = OtherAutoscaler.Pool()
+        pool.labelValues[Placeholder.zoneKey] = ["b", "c"]
+        var world = Self.world([], requires: nil)
+        world.loop.use(OtherAutoscaler(name: "Karpenter", pools: [pool]))
+        let zone = TopologyConstraint(axis: .label(Placeholder.zoneKey), isRequired: true)
+        let pods = JoiningWorld.gang("g", 2).map {
+            ObservedPod(state: $0, uid: $0.key.name, version: 1, mechanism: .gate)
+        }
+        world.apply(
+            [.groupChanged(PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: 2, topology: [zone]))]
+                + pods.map(Event.podChanged))
+        world.pass(5000)
+        #expect(world.wanted.map(\.zone) == [.named("b"), .named("b")])
     }
 
     @Test("a single pod gets one only if it keeps its gate", arguments: [false, true])

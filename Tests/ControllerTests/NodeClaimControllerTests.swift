@@ -43,6 +43,21 @@ struct NodeClaimControllerTests {
         }
     }
 
+    @Test("if both zones are short, the gang keeps the last one's machine and is told so")
+    func shortZones() async throws {
+        let world = try await self.world()
+        try await self.addNodeClass(capacity: "z-1=1,z-2=1", to: world)
+        try await world.run {
+            try await world.client.addPodGroup("pair", minMember: 2)
+            for pod in ["a", "b"] { try await world.client.addGatedMember(pod) }
+            try await eventually("the condition says what the cloud had") {
+                let text: String = JSONTree(try await world.client.get(.pod("default", "a")).root).text
+                return text.contains("in z-2, so Berth keeps that and lets the gang span zones")
+                    && text.contains("before that: the cloud had 1 of 2")
+            }
+        }
+    }
+
     @Test(
         "a gang gets all its nodes in the zone with capacity, none stays in the other one, and they are removed afterwards",
         arguments: [0, 1]

@@ -28,7 +28,8 @@ struct ProtectionTableTests {
     @Test("the manual lists the evictions that each protection prevents")
     func table() throws {
         let causes = [
-            "reclaim", "repair", "retirement", "preemption", "backfill", "take-back", "move", "restart", "lost node",
+            "reclaim", "repair", "retirement", "preemption", "backfill", "take-back", "move", "restart", "failed start",
+            "lost node",
             "hopeless gang", "advice",
         ]
         let moves = ["emptying", "cheaper node", "for a gang", "off spot", "drift", "drain"]

@@ -38,6 +38,7 @@ struct SnapshotChangesTests {
         "mayBorrow": { $0.mayBorrow.toggle() },
         "hasPreempted": { $0.hasPreempted = true },
         "boxedStandIn": { $0.standIn = StandIn(for: .controller($0.controller), because: .moved) },
+        "boxedWait": { $0.begin(.cheaperMachine(than: NodeName("n"))) },
         "boxedBoughtNode": { $0.boughtNode = NodeName("n") },
         "succession": { $0.succession = .placedByOthers },
         "stopCost": { $0.stopCost = StopCost(.replica) },

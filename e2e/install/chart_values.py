@@ -155,10 +155,12 @@ class Checks:
             ({"pools": "auto"}, {"buyNodes": True, "clusterAPI": False}, providers - {"clusterAPI"}),
             ({"pools": "auto"}, {"buyNodes": False}, set()),
             ({"ownedDeviceDrivers": ["gpu.example.com"]}, {}, {"allocateDevices"}),
-            ({"queue": {"guarantees": {"a": {"H100": 8}}}}, {}, {"suspendJobs", "passBudgets"}),
-            ({"queue": {"guarantees": {"a": 8}}}, {"suspendJobs": False, "passBudgets": False}, set()),
+            ({"queue": {"guarantees": {"a": {"H100": 8}}}}, {}, {"passBudgets"}),
+            ({"queue": {"guarantees": {"a": 8}}}, {"passBudgets": False}, set()),
             ({}, dict.fromkeys(RIGHTS, True), set(RIGHTS))]
-        wrong = [case for case in cases if rights(self.render({"configuration": case[0], **case[1]})) != case[2]]
+        wrong = [case for case in cases
+                 if rights(self.render({"configuration": case[0], "suspendJobs": False, **case[1]})) != case[2]]
+        self.check("only the right to suspend Jobs is granted by default", rights(self.render({})) == {"suspendJobs"})
         self.check("rights follow from the configuration, unless a value overrides them", not wrong, wrong)
         rules = self.render({})["ClusterRole/berth-cleanup"]["rules"]
         self.check("an uninstall may resume Jobs after the guarantees have gone",

@@ -1,6 +1,8 @@
+import SchedulingModel
+
 /// The labels that Berth sets on Kubernetes objects for machines, and through them on nodes.
 enum LaunchLabels {
-    static let pool = "berth.dev/pool"
+    static let pool = NodePool.label
     /// The client token of the launch.
-    static let launch = "berth.dev/launch"
+    static let launch = NodePool.launchLabel
 }

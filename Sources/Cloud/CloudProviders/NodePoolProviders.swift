@@ -48,6 +48,16 @@ public struct NodePoolProviders: NodePoolProvider {
         do throws(NodePoolError) { self.notices = try await maker.notices() } catch { self.noticeProblem = error }
     }
 
+    /// These providers, and one for the pool of the text unless it has one. See `LaunchClaim.provider`.
+    package func recalling(_ text: String, in environment: ProviderEnvironment) async -> NodePoolProviders {
+        let former: BerthConfiguration = BerthConfiguration.read(text, file: "a launch claim").configuration
+        guard let pool = former.pools.first, let provider = pool.provider else { return self }
+        if case .success? = self.byPool[pool.name] { return self }
+        var (all, maker) = (self, ProviderMaker(configuration: former, environment: environment))
+        all.byPool[pool.name] = await maker.provider(provider, of: pool)
+        return all
+    }
+
     /// The pools that name a provider, sorted by name, each with the reason if its provider could not be created.
     public var pools: [(name: String, problem: NodePoolError?)] {
         self.byPool.sorted { $0.key < $1.key }.map { name, made in
@@ -74,6 +84,15 @@ public struct NodePoolProviders: NodePoolProvider {
             do throws(NodePoolError) {
                 let supply = try await self.supply(of: settings)
                 configuration.pools[index] = settings.completed(by: supply)
+                if supply.maxNodes == nil, case .clusterAPI? = settings.provider,
+                    !configuration.limitsPurchases(of: settings)
+                {
+                    configuration.pools[index].maxNodes = 0
+                    configuration.pools[index].minNodes = 0
+                    problems.append(
+                        "pool \(settings.name): nothing is bought, because its groups have no maximum size; add "
+                            + BerthConfiguration.limitHint)
+                }
                 problems += supply.problems.map { "pool \(settings.name): \($0)" }
             } catch {
                 problems.append("pool \(settings.name): \(error)")

@@ -259,7 +259,9 @@ package struct PlanRun: Sendable {
                 records: records, quotas: QuotaRoom(objects), refusals: objects.compactMap(KubeletRefusal.init),
                 stranded: Self.strandedPods(objects, cluster.snapshot), moved: Self.movedPods(objects),
                 foreign: snapshot.foreignPods(among: objects, settings),
-                allowedOnSpot: found.isEmpty ? [] : Set(snapshot.pods.lazy.filter { $0.node == nil }.map(\.key)))
+                // The controller does not know the pools that a plan finds, so it buys nothing in place of spot.
+                purchaseWaits: PurchaseWaits(
+                    allowingSpotTo: found.isEmpty ? [] : snapshot.pods.filter { $0.node == nil }.map(\.key)))
             func plan(_ snapshot: ClusterSnapshot) throws(RefusedPlan) -> PublishedPlan {
                 try self.oneTick(snapshot, pools, claims, settings, facts)
             }
@@ -293,7 +295,6 @@ package struct PlanRun: Sendable {
                 FoundPool.doubt(omitting: omissions, published.plan, published.purchases),
                 FoundPool.doubt(excludedBy: found, published.purchases),
                 FoundPool.doubt(offeredBy: found, published.purchases, published.snapshot),
-                found.isEmpty && !settings.findsPools ? InputDoubt.noSpendLimit(settings, buyingFrom: bought) : nil,
             ].compactMap(\.self)
             let ofPrices = Self.doubts(ofPricesIn: published.purchases ?? PurchasePlan(), pools, settings)
             let doubts = (cluster.doubts + notices + ofSettings + ofPrices).filter { $0.concerns(published.plan) }
@@ -371,10 +372,9 @@ package struct PlanRun: Sendable {
         let moved: Set<PodKey>
         /// See `ControlLoopConfiguration.foreignPods`.
         let foreign: [ObservedPod]
-        /// The pods for which the controller can buy nothing else. It does not know the pools that a plan finds.
-        var allowedOnSpot: Set<PodKey>
-        var plannedPrices: [PodKey: Int64] = [:]
-        var mayEndWork: Set<PodKey> = []
+        var purchaseWaits: PurchaseWaits
+        /// How many more passes may follow a survey's findings.
+        var passesLeft: Int = 8
     }
 
     /// Runs one cycle of the controller's loop as a leader, without performing its actions.
@@ -391,9 +391,6 @@ package struct PlanRun: Sendable {
         if facts.records.hasSpending { configuration.spendingIntervalMillis = 30_000 }
         configuration.foreignPods = Set(facts.foreign.map(\.state.key))
         configuration.extenderPods = Set(facts.foreign.filter(\.asksExtender).map(\.state.key))
-        configuration.podsAllowedOnSpot = facts.allowedOnSpot
-        configuration.plannedPrices = facts.plannedPrices
-        configuration.podsThatMayEndWork = facts.mayEndWork
         configuration.leavesPodsToAutoscaler = false
         // The workload to explain may be the last of a long backlog.
         if self.request.explain != nil { configuration.planner.fixStepLimit = .max }
@@ -410,6 +407,7 @@ package struct PlanRun: Sendable {
             nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology,
             budgets: snapshot.budgets, pools: pools, claims: claims)
         _ = loop.step([.leadershipGained], atMillis: 0)
+        loop.use(findings: facts.purchaseWaits)
         loop.use(quotaRoom: facts.quotas.byNamespace)
         loop.use(isPaused: self.isPaused, atMillis: 0)
         loop.receive(facts.records.owners, atMillis: 0)
@@ -422,15 +420,10 @@ package struct PlanRun: Sendable {
         guard published.purchaseViolations.isEmpty else {
             throw RefusedPlan(plan: published.plan, violations: published.purchaseViolations)
         }
-        // The controller would offer these nodes in its next cycle to the pods for which it can buy no others.
-        let hasHigherPrice: Bool = loop.plannedPrices.contains { facts.plannedPrices[$0.key] ?? .min < $0.value }
-        if !loop.podsAllowedOnSpot.isSubset(of: facts.allowedOnSpot) || hasHigherPrice
-            || loop.podsThatMayEndWork?.isSubset(of: facts.mayEndWork) == false
-        {
-            var facts = facts
-            facts.allowedOnSpot.formUnion(loop.podsAllowedOnSpot)
-            facts.plannedPrices.merge(loop.plannedPrices, uniquingKeysWith: max)
-            facts.mayEndWork.formUnion(loop.podsThatMayEndWork ?? [])
+        // The controller would act on these in its next cycle.
+        if let findings = loop.newFindings, facts.passesLeft > 0 {
+            var facts: LoopFacts = facts
+            (facts.purchaseWaits, facts.passesLeft) = (findings, facts.passesLeft - 1)
             return try self.oneTick(snapshot, pools, claims, settings, facts)
         }
         // The controller would reserve no nodes in its next cycle for the pods that it buys nodes for.

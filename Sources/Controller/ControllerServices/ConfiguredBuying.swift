@@ -1,9 +1,11 @@
 import CloudProviders
 import ClusterImport
+import ClusterReading
 import CommandIO
 import Controller
 import FoundationEssentials
 import KubernetesClient
+import LoopImport
 import SchedulingModel
 import Services
 import Synchronization
@@ -22,16 +24,20 @@ final class ConfiguredBuying: Sendable {
     /// Whether setting up or querying a provider failed at startup.
     let hadProblems: Bool
 
-    /// Nil if no pool has a provider and pool discovery is off. Otherwise adds to `settings` what the providers report
-    /// about their pools.
-    init?(_ settings: inout BerthConfiguration, _ client: KubernetesClient, _ journal: Journal) async {
-        guard settings.buysNodes else { return nil }
-        let capacity = settings.capacity
-        let isLimited =
-            settings.findsPools
-            ? capacity.maxPerHourMicroUSD != nil
-            : settings.pools.filter { $0.provider != nil }.allSatisfy(settings.limitsSpending)
-        if !isLimited {
+    /// Nil if Berth buys no nodes, and has no machines left from earlier settings. Otherwise adds to `settings` what the
+    /// providers report about their pools.
+    ///
+    /// - Parameter namespace: That of the launch claims.
+    init?(_ settings: inout BerthConfiguration, _ client: KubernetesClient, namespace: String, _ journal: Journal) async
+    {
+        if !settings.buysNodes {
+            let claims: ResourcePath = LaunchClaimObject.collection(namespace)
+            guard
+                (try? await client.list(claims))?.objects.contains(where: { LaunchClaimObject.claim($0) != nil })
+                    == true
+            else { return nil }
+        }
+        if settings.findsPools, settings.capacity.maxPerHourMicroUSD == nil {
             journal.log(.warning, "purchases have no limit in dollars per hour; set capacity.maxUSDPerHour", [])
         }
         let fence = LeadershipFence()
@@ -41,6 +47,9 @@ final class ConfiguredBuying: Sendable {
         let providers = await NodePoolProviders(settings, in: ProviderEnvironment(kubernetes: self.client))
         self.providers = CurrentProviders(providers)
         var options = CapacityOptions(provider: self.providers, fence: fence)
+        options.recallProvider = { [current = self.providers, client = self.client] text in
+            current.replace(by: await current.now.recalling(text, in: ProviderEnvironment(kubernetes: client)))
+        }
         options.joinTimeout = max(options.joinTimeout, .seconds(settings.joinSeconds))
         options.idleDelay = .seconds(settings.capacity.emptyDelaySeconds)
         options.unreadyDelay = .seconds(settings.capacity.unreadyDelaySeconds)

@@ -68,7 +68,7 @@ package struct ControllerRun {
         let client = try access.client()
         let search = settings.findsPools ? PoolSearch(client, settings, journal) : nil
         settings.pools = await search?.news() ?? settings.pools
-        let buying = await ConfiguredBuying(&settings, client, journal)
+        let buying = await ConfiguredBuying(&settings, client, namespace: self.leaseNamespace(access), journal)
         let extender = self.request.extenderListen == nil ? nil : SchedulerExtender(configuration: settings)
         var options = self.options(access, buying)
         let stored: StoredHistory? =
@@ -165,12 +165,16 @@ package struct ControllerRun {
         return pages
     }
 
+    private func leaseNamespace(_ access: ClusterAccess) -> String {
+        self.request.leaseNamespace
+            ?? (access.title == ClusterAccess.inClusterTitle ? access.namespace : "berth-system")
+    }
+
     private func options(_ access: ClusterAccess, _ buying: ConfiguredBuying?) -> ControllerOptions {
         var options = ControllerOptions()
         options.capacity = buying?.options
         options.isDryRun = self.request.dryRun
-        let isOwn = access.title == ClusterAccess.inClusterTitle
-        options.leaseNamespace = self.request.leaseNamespace ?? (isOwn ? access.namespace : "berth-system")
+        options.leaseNamespace = self.leaseNamespace(access)
         let host = ProcessInfo.processInfo.environment["HOSTNAME"] ?? "berth"
         options.identity = "\(host)_\(UUID().uuidString)"
         return options

@@ -124,26 +124,3 @@ struct CapacityDemand {
         return shared.flatMap { snapshot.group($0)?.requiredAxes ?? [] }
     }
 }
-
-extension ReasonCode {
-    /// Whether new nodes could remove the reason. New nodes cannot provide a missing claim, correct an invalid spec or
-    /// create missing members.
-    package var isForLackOfNodes: Bool {
-        switch self {
-        case .volumeUnavailable, .volumeInUse, .tooFewMembers, .groupInvalid, .invalidRequest, .pinnedNodeUnavailable,
-            .incompleteDevicePool, .deviceSelectorFailed, .tooManyDevices, .claimMissing, .claimBeingDeleted,
-            .deviceClassMissing, .claimAllocatedElsewhere, .deviceSelectorUndecided, .aboveGuarantee, .placementRefused,
-            .startTimedOut:
-            false
-        case .nodesReserved: true
-        case .nodeUnschedulable, .nodeNotReady, .untoleratedTaint, .nodeAffinityMismatch, .hostPortConflict,
-            .insufficientGPUs, .insufficientGPUMemory, .unsuitableGPUs, .insufficientCPU, .insufficientMemory,
-            .insufficientResource, .tooManyPods, .tooManyVolumes, .missingNodeFeature, .volumeNodeAffinityMismatch,
-            .topologySpreadViolated, .podAffinityUnsatisfied, .podAntiAffinityViolated, .topologyDomainTooSmall,
-            .domainOccupied, .insufficientDevices, .noMatchingDevices, .deviceConstraintUnsatisfied,
-            .insufficientDeviceCounters, .insufficientDeviceCapacity, .untoleratedDeviceTaint, .siblingsUnplaced,
-            .nodeUnhealthy, .kubeletRefused, .numaMisaligned, .noNodes, .searchLimitReached:
-            true
-        }
-    }
-}

@@ -28,10 +28,10 @@ struct ConsolidationLedger {
     // MARK: Limits
 
     func mayScaleDown(_ node: ConsolidationPlanner.OwnedNode) -> Bool {
-        guard !node.mustStay, let pool = self.pools[node.pool], self.snapshot.nodeIndex(of: node.name) != nil else {
-            return false
-        }
+        guard !node.mustStay, self.snapshot.nodeIndex(of: node.name) != nil else { return false }
         let isEmpty = node.emptySinceSeconds != nil
+        // The pool has been renamed or removed.
+        guard let pool = self.pools[node.pool] else { return isEmpty }
         let empty = self.emptyCounts[node.pool, default: 0]
         return self.nodeCounts[node.pool, default: 0] > pool.minNodes
             && self.limits.nodeBudgets[node.pool, default: .max] > 0

@@ -196,7 +196,7 @@ package struct ExtenderView: Sendable {
             guard let planned = self.plannedPosition(of: pod) else { return nodes.map { _ in .busy(.gangWaits) } }
             return nodes.map { $0 == planned ? .fits : .busy(.gangElsewhere) }
         }
-        if self.state.snapshot.pods[pod].schedulingPhase == .awaitingMembers {
+        if self.state.snapshot.pods[pod].schedulingPhase == .delayed {
             return nodes.map { _ in .busy(.podWaits) }
         }
         var verdicts: [Verdict]

@@ -1,8 +1,8 @@
 /// The rules for a launch through Karpenter, with one NodeClaim for each machine: given the current claims, what to do
 /// next.
 ///
-/// Karpenter treats each NodeClaim on its own. If fewer than `minCount` claims can still get a machine, the launch must
-/// end at once. No claim may wait for long, because Karpenter buys nothing for other pods while a claim has no
+/// Karpenter treats each NodeClaim on its own. If fewer than `minCount` claims can still get a machine, the launch
+/// ends with the next answers. No claim may wait for long, because Karpenter buys nothing for other pods while a claim has no
 /// machine.
 public struct NodeClaimOrder: Hashable, Sendable {
     /// How long a claim may have no machine.
@@ -67,7 +67,12 @@ public struct NodeClaimOrder: Hashable, Sendable {
         let known = created.union(claims.map(\.name))
         let gone = known.subtracting(present.map(\.name)).sorted()
         let lostCount = failed.count + gone.count
-        if self.count - lostCount < self.minCount { return .undo(failed: failed, gone: gone) }
+        if self.count - lostCount < self.minCount {
+            // The cloud is answering the others at the same time. Their answers show how many machines it has.
+            let isAnswering: Bool = failed.isEmpty && !isThrottled && launched.count < present.count
+            return isAnswering
+                ? .wait(launchedCount: launched.count, deleting: [], creating: []) : .undo(failed: failed, gone: gone)
+        }
         if launched.count + lostCount == self.count { return .complete(launched, deleting: failed) }
         return .wait(
             launchedCount: launched.count, deleting: failed, creating: self.names.filter { !known.contains($0) })

@@ -3,8 +3,7 @@
 ///
 /// The autoscaler only promises capacity. A launch is complete when all its nodes have registered.
 public struct ProvisioningOrder: Hashable, Sendable {
-    /// How long a request may have no condition at all. An autoscaler that serves the request's class sets a condition
-    /// within ten seconds.
+    /// How long a request may have no condition while the autoscaler answers no other. It takes one in about 20 seconds.
     public static let acceptanceSeconds: Int64 = 60
 
     /// The state of the request according to its conditions.
@@ -70,7 +69,8 @@ public struct ProvisioningOrder: Hashable, Sendable {
 
     /// - Parameters:
     ///   - nodeCount: The number of the launch's nodes that have registered.
-    ///   - waitedSeconds: The time since this process first handled the launch.
+    ///   - waitedSeconds: The time since this process first handled the launch, or since the autoscaler answered a request
+    ///     before this one.
     public func next(_ state: State, nodeCount: Int, waitedSeconds: Int64) -> Step {
         if nodeCount >= self.count { return .complete }
         switch state {

@@ -124,7 +124,10 @@ struct Diagnosis {
         case .broken(let problem):
             var evidence = Evidence(detail: problem)
             evidence.invalidCause = self.snapshot.groups[top].invalidCause
-            return Explanation(reason: .groupInvalid, evidence: evidence, fix: .correctObject)
+            let waits: Bool = self.search.state.groups.pods(below: top).contains {
+                if case .refusedCall? = self.snapshot.pods[$0].wait { true } else { false }
+            }
+            return Explanation(reason: .groupInvalid, evidence: evidence, fix: waits ? nil : .correctObject)
         case .tooFewMembers(let existing, let needed):
             let detail =
                 "\(existing) of at least \(needed) members can be placed; "

@@ -300,6 +300,11 @@ extension FixSearch {
     mutating func fewerMembers(_ top: Int) -> Fix? {
         let groups = self.state.groups
         guard groups.childrenByGroup[top].isEmpty, !groups.groups[top].hasFixedSize else { return nil }
+        // Such a gang has run at its size, and Berth gets it the capacity again.
+        for pod in groups.pods(below: top).lazy.map({ [snapshot = self.state.snapshot] in snapshot.pods[$0] }) {
+            if pod.queueStanding == .resumes { return nil }
+            if case .restOfGang? = pod.wait { return nil }
+        }
         var query = GangQuery()
         query.minMember = 1
         let start = self.state.checkpoint

@@ -254,8 +254,11 @@ struct PlanningCycle {
         plan.pending = pending.entries
         // The fix would be to evict the work that the purchase spares.
         let deferred: Set<Int> = Set(self.preemption.deferredPods)
-        for (position, pod) in pending.pods.enumerated() where deferred.contains(pod) {
-            plan.pending[position].fix = nil
+        for (position, pod) in pending.pods.enumerated() {
+            if deferred.contains(pod) { plan.pending[position].fix = nil }
+            // A trial asks what the nodes allow.
+            guard self.configuration.trial == nil, let wait = self.snapshot.pods[pod].wait else { continue }
+            plan.pending[position] = wait.report(plan.pending[position])
         }
         plan.summary = self.summary(before: before)
         plan.summary.pendingPods = plan.pending.count

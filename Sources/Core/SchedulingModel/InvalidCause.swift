@@ -6,8 +6,6 @@ package enum InvalidCause: Hashable, Sendable {
     case expectation(String)
     /// The pods do not fill whole TPU slices.
     case partialSlices
-    /// The API server has refused a call for the pod.
-    case refusedCall
 }
 
 extension PodState {

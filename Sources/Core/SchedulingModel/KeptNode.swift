@@ -24,9 +24,6 @@ public struct KeptNode: Hashable, Sendable {
         /// A disruption budget of the pool does not allow disrupting another node now.
         case nodeDisruptionBudget = "NodeDisruptionBudget"
 
-        /// The configuration no longer has the node's pool, so nothing can delete the machine.
-        case poolRemoved = "PoolRemoved"
-
         public static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
     }
 

@@ -82,6 +82,8 @@ public struct NodeOffering: Hashable, Sendable {
 public struct NodePool: Hashable, Sendable {
     /// The label with the pool's name on nodes that were bought for it.
     public static let label = "berth.dev/pool"
+    /// The label with the client token of a node's launch. Not every provider sets it.
+    package static let launchLabel: String = "berth.dev/launch"
 
     public var name: String
     public var offerings: [NodeOffering]
@@ -115,6 +117,8 @@ public struct NodePool: Hashable, Sendable {
     /// The node labels that identify the pool's cluster-autoscaler node group among groups with the same machine type.
     /// Set only for pools that use ProvisioningRequests.
     package var groupLabels: [String: String] = [:]
+    /// See `LaunchClaim.provider`.
+    package var providerText: String = ""
     /// Limits on how many nodes may be disrupted at once. If several budgets are active, the most restrictive applies.
     public var disruptionBudgets: [NodeDisruptionBudget] = []
     /// Whether the machines belong to a group that automatically replaces each lost machine.

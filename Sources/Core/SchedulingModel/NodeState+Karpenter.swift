@@ -14,5 +14,7 @@ extension NodeState {
 extension Taint {
     /// Marks a bought node that is empty, or held for other pods. Karpenter takes even this soft taint as a ban, and so moves no
     /// pod there. kube-scheduler can still bind pods to the node.
+    ///
+    /// A node of Karpenter's own gets it while a gang or a move counts on the node, together with `do-not-disrupt`.
     package static let kept: Taint = Taint(key: Taint.statusPrefix + "berth-kept", effect: .preferNoSchedule)
 }

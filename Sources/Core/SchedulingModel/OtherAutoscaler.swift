@@ -19,12 +19,21 @@ package struct OtherAutoscaler: Hashable, Sendable {
 
     /// False only if it certainly buys no node for the pod.
     package func mayServe(_ pod: PodState) -> Bool {
-        let constraints = pod.constraints
-        return constraints.nodeSelector[NodePool.label] == nil
-            && self.pools.contains { pool in
-                (pool.mayHaveAccelerators || !pod.usesDevices) && !pool.taints.contains(where: constraints.refuses)
-                    && constraints.nodeSelector.allSatisfy { pool.labelValues[$0.key]?.contains($0.value) ?? true }
-            }
+        !self.pools(for: pod).isEmpty
+    }
+
+    /// The values of a label that the pools name for the pod's nodes.
+    package func values(of label: String, for pod: PodState) -> Set<String> {
+        Set(self.pools(for: pod).flatMap { $0.labelValues[label] ?? [] })
+    }
+
+    private func pools(for pod: PodState) -> [Pool] {
+        let constraints: SchedulingConstraints = pod.constraints
+        guard constraints.nodeSelector[NodePool.label] == nil else { return [] }
+        return self.pools.filter { pool in
+            (pool.mayHaveAccelerators || !pod.usesDevices) && !pool.taints.contains(where: constraints.refuses)
+                && constraints.nodeSelector.allSatisfy { pool.labelValues[$0.key]?.contains($0.value) ?? true }
+        }
     }
 
     /// Why Berth creates no placeholder pods for these pods of one workload; nil if it may.

@@ -79,6 +79,8 @@ public struct Assignment: Hashable, Sendable {
     package var followsMove = false
     /// Whether Karpenter must be told to leave the pod alone, because it would evict a part of its gang.
     package var needsProtection: Bool = false
+    /// Set for one member of a gang that starts on new machines in several zones. The control loop sets this when it acts.
+    package var spansZones: Bool = false
     /// Whether the pod takes its owner above its guarantee, and may be stopped for that of another.
     package var isAboveGuarantee = false
     /// What the pod's status must record. Only set if there are guarantees.

@@ -35,6 +35,7 @@ extension PodState {
         var image: ImageID?
         var boxedStandIn: SharedStorage<StandIn>?
         var boxedBoughtNode: SharedStorage<NodeName>?
+        var boxedWait: SharedStorage<Wait>?
         var succession = Succession.placedByBerth
         var boxedRollout: RolloutBox?
         var isTerminationOverdue: Bool = false

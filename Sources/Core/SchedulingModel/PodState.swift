@@ -15,8 +15,8 @@ public struct PodState: Hashable, Sendable {
         /// The pod's request is invalid, for the given reason. It stays pending.
         case invalid(String)
 
-        /// The pod is delayed briefly, for example because members of its gang are still being created. Not placed.
-        package static let awaitingMembers = Self.gatedElsewhere(gate: "")
+        /// The pod is a stand-in, or has a brief `Wait`. Not placed.
+        package static let delayed = Self.gatedElsewhere(gate: "")
     }
 
     @usableFromInline var storage: Storage

@@ -93,6 +93,7 @@ struct ScriptedCluster: LoopWorld {
             var node = SamplePool.node(name)
             node.labels["kubernetes.io/hostname"] = name
             if let model = try line.value("model") { node.devicePools[0].product = "NVIDIA-\(model)" }
+            node.labels[NodePool.launchLabel] = try line.value("launch")
             if line.flag("early") {
                 node.labels["node.kubernetes.io/instance-type"] = SamplePool.spot.instanceType
                 node.labels["karpenter.sh/capacity-type"] = "spot"

@@ -72,9 +72,13 @@ extension Auditor {
             self.checkMark(of: pod, reason, world)
             self.checkWork(of: pod, reason, world)
         case .gangIncomplete, .notStarted, .pinnedWithoutRoom: self.checkWork(of: pod, reason, world)
-        case .aboveGuarantee:
+        case .aboveGuarantee(let key):
             guard !pod.state.stopCost.hasConsent else { return }
-            if world.now - (self.warnedMillis[pod.uid] ?? world.now) < Self.warningMillis {
+            let isOutranked: Bool =
+                world.store.pods[key].map {
+                    $0.state.priority > pod.state.priority && $0.state.labels["team"] == pod.state.labels["team"]
+                } ?? false
+            if !isOutranked, world.now - (self.warnedMillis[pod.uid] ?? world.now) < Self.warningMillis {
                 self.checkService(of: pod, reason, world)
             }
             // `guaranteeFault` judges a mark that came after the start.

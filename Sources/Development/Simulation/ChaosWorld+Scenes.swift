@@ -59,6 +59,12 @@ extension ChaosWorld {
         case .spare:
             self.addPool(maxNodes: 4)
             self.addWork(count: 2, isGang: true) { $0.spareNodes = 1 }
+        case .shortZones:
+            self.addPool(maxNodes: 6)
+            for offering in self.cloud.pools[0].offerings {
+                self.cloud.setCapacity(offering.deviceCount == 8 ? 2 : 0, of: offering.key)
+            }
+            self.addWork(count: 3, isGang: true)
         case .takeBack:
             self.addNodes(3)
             self.addWork(count: 3) { $0.team = "a" }
@@ -96,7 +102,7 @@ extension ChaosWorld {
         case .takeBack: self.addWork { $0.team = "b" }
         case .drain: if let node = self.node(ofWorkload: 0) { self.drain(node, bySeconds: NodeDeparture.whenFree) }
         case .emptying, .backToSpot, .backToSpotAtLimit, .reclaimingMarket, .drift, .lateBorrower, .startTimeout,
-            .reclaimedGang, .retiredNode, .spare:
+            .reclaimedGang, .retiredNode, .spare, .shortZones:
             break
         }
     }
@@ -117,7 +123,7 @@ extension ChaosWorld {
         case .drift: if let node { self.drift(node) }
         case .lateBorrower: self.addWork(gpus: 1) { ($0.priority, $0.estimateSeconds, $0.runSeconds) = (-1, 60, 900) }
         case .moveForGang, .lostPin, .incompleteGang, .brokenGang, .startTimeout, .repair, .retiredNode, .spare,
-            .takeBack, .drain:
+            .takeBack, .drain, .shortZones:
             break
         }
     }

@@ -2,6 +2,7 @@
 package enum Scene: CaseIterable, Sendable {
     case emptying, backToSpot, backToSpotAtLimit, moveForGang, reclaimingMarket, drift, lateBorrower
     case lostPin, incompleteGang, brokenGang, startTimeout, repair, reclaimedGang, retiredNode, spare, takeBack, drain
+    case shortZones
 
     /// Every seventh world has one, each in turn.
     package init?(seed: UInt64) {

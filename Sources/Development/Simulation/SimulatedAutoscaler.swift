@@ -155,7 +155,7 @@ extension ChaosWorld {
         self.autoscaler.protected.insert(machine)
         guard var node = self.store.nodes[NodeName(machine.rawValue)], let pool = self.cloud.instances[machine]?.pool
         else { return }
-        node.labels[NodePool.label] = pool
+        (node.labels[NodePool.label], node.labels[NodePool.launchLabel]) = (pool, token)
         self.store.put(node)
     }
 }

@@ -156,6 +156,7 @@ struct SimulatedCloud {
         if instance.drainedSinceMillis != nil {
             node.taints += self.seller == .karpenter ? [.disrupted, .beingDeleted] : [.removed]
         }
+        if self.seller != .cloud, !instance.token.isEmpty { node.labels[NodePool.launchLabel] = instance.token }
         // The autoscaler's nodes have no pool label until Berth adds it.
         if self.seller == .autoscaler, instance.token.isEmpty { node.labels[NodePool.label] = nil }
         return node

@@ -97,6 +97,7 @@ extension BerthConfiguration: ObjectReadable {
         }
         self.prometheus = fields.object("prometheus", as: PrometheusSettings.self)
         if let capacity = fields.object("capacity") { self.capacity = CapacitySettings(reading: capacity) }
+        self.requireLimits(fields)
         if let limits = fields.object("limits") {
             limits.refuseFields(besides: ["searchSteps"])
             self.limits.searchSteps = limits.positiveInteger("searchSteps").map { Int(clamping: $0) }
@@ -105,6 +106,22 @@ extension BerthConfiguration: ObjectReadable {
 }
 
 extension BerthConfiguration {
+    /// One mistyped Job could buy a thousand machines. The other providers have node groups with a maximum.
+    private func requireLimits(_ fields: ObjectReader) {
+        guard !self.findsPools, fields.field("pools")?.elements.allSatisfy(\.isObject) == true else { return }
+        for entry in fields.objects("pools") {
+            guard let pool = self.pools.first(where: { $0.name == entry.field("name")?.string }),
+                !self.limitsPurchases(of: pool)
+            else { continue }
+            switch pool.provider {
+            case .ec2Fleet?, .nodeClaims?:
+                entry.report(
+                    "maxNodes", expected: "a limit, because pool \(pool.name) buys machines: add \(Self.limitHint)")
+            case .autoScalingGroups?, .eksNodegroups?, .clusterAPI?, .provisioningRequests?, nil: break
+            }
+        }
+    }
+
     /// Reads all pools. If two have the same name, the first counts.
     private static func pools(_ fields: ObjectReader) -> [PoolSettings] {
         var names: Set<String> = []

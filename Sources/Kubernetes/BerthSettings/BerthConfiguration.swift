@@ -29,7 +29,7 @@ public struct BerthConfiguration: Hashable, Sendable {
     public var preemption = Preemption.enabled
     public var nominations = Nominations.released
     package var queue = QueuePolicy.standard
-    /// Whether a take-back may suspend Jobs. Not a setting: the controller clears it if it lacks the right.
+    /// Whether Berth may suspend Jobs. Not a setting: the controller clears it if it lacks the right.
     package var maySuspendJobs: Bool = true
     /// Whether a take-back may delete pods, and so pass their disruption budgets. Not a setting either.
     package var mayPassBudgets: Bool = true
@@ -117,10 +117,14 @@ extension BerthConfiguration {
     /// Whether the controller buys nodes, as far as the settings tell.
     package var buysNodes: Bool { self.findsPools || self.pools.contains { $0.provider != nil } }
 
-    /// Whether an hourly limit applies to the pool's purchases. The month's limit alone allows its whole sum per hour.
-    package func limitsSpending(of pool: PoolSettings) -> Bool {
-        pool.maxPerHourMicroUSD ?? self.capacity.maxPerHourMicroUSD != nil
+    /// Whether the settings limit the pool's purchases. A discovered pool has the limits of its source.
+    package func limitsPurchases(of pool: PoolSettings) -> Bool {
+        self.findsPools || pool.statesMaxNodes || !pool.limits.isEmpty
+            || pool.maxPerHourMicroUSD ?? self.capacity.maxPerHourMicroUSD ?? self.capacity.maxPerMonthMicroUSD != nil
     }
+
+    package static let limitHint: String =
+        "a line such as `maxNodes: 8`, `limits: {nvidia.com/gpu: 64}` or `maxUSDPerHour: 100`"
 
     /// Names of levels that every cluster has.
     package static let reservedLevelNames = ["host", "kubernetes.io/hostname", "nvlink"]

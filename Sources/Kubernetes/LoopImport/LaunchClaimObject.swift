@@ -25,6 +25,7 @@ package enum LaunchClaimObject {
         if let group = claim.group { data["group"] = .string("\(group)") }
         if !claim.work.isEmpty { data["work"] = .string(JSONTree.array(claim.work.map(\.json)).text) }
         if let node = claim.replaces { data["replaces"] = .string(node.rawValue) }
+        if !claim.provider.isEmpty { data["provider"] = .string(claim.provider) }
         if !claim.template.isEmpty { data["template"] = .string(claim.template) }
         if !claim.taints.isEmpty { data["taints"] = .string(claim.taints.map(Self.text).joined(separator: ",")) }
         if let range = claim.range {
@@ -86,6 +87,7 @@ package enum LaunchClaimObject {
         }
         claim.pricePerHourMicroUSD = max(0, text("price").flatMap { Int64($0) } ?? 0)
         claim.endMillis = text("end").flatMap { Int64($0) }
+        claim.provider = text("provider") ?? ""
         claim.template = text("template") ?? ""
         claim.taints = (text("taints") ?? "").split(separator: ",").compactMap(Self.taint)
         return claim

@@ -40,23 +40,19 @@ package enum PlaceholderObject {
         var labels: JSONTree = Self.object([Self.label: placeholder.work.id])
         var affinity: JSONTree = [:]
         let required: String = "requiredDuringSchedulingIgnoredDuringExecution"
-        func add(_ kind: String, label: String, _ group: Placeholder.Work, on key: String) {
-            labels[label] = .string(group.id)
-            affinity[path: [kind, required]] = [
-                ["topologyKey": .string(key), "labelSelector": ["matchLabels": Self.object([label: group.id])]]
-            ]
-        }
-        if let group = placeholder.zoneGroup {
-            add("podAffinity", label: "berth.dev/placeholder-zone", group, on: Placeholder.zoneKey)
-        }
         if placeholder.needsOwnNode {
-            add("podAntiAffinity", label: "berth.dev/placeholder-host", placeholder.work, on: "kubernetes.io/hostname")
+            let label: String = "berth.dev/placeholder-host"
+            labels[label] = .string(placeholder.work.id)
+            let selector: JSONTree = ["matchLabels": Self.object([label: placeholder.work.id])]
+            affinity[path: ["podAntiAffinity", required]] = [
+                ["topologyKey": "kubernetes.io/hostname", "labelSelector": selector]
+            ]
         }
         if let terms = Self.terms(of: placeholder) {
             affinity[path: ["nodeAffinity", required, "nodeSelectorTerms"]] = terms
         }
         var selector: [String: String] = placeholder.pod.constraints.nodeSelector
-        if let zone = placeholder.zone { selector[Placeholder.zoneKey] = zone }
+        if case .named(let zone)? = placeholder.zone { selector[Placeholder.zoneKey] = zone }
         let metadata: JSONTree = [
             "name": .string(placeholder.name), "labels": labels,
             "annotations": ["berth.dev/placeholder-for": .string("\(placeholder.pod.key)")],
@@ -89,6 +85,10 @@ package enum PlaceholderObject {
     private static func terms(of placeholder: Placeholder) -> JSONTree? {
         var selectors: [NodeSelector] = [placeholder.pod.constraints.requiredNodeAffinity].compactMap(\.self)
         if case .nodes(let ofVolumes) = placeholder.pod.constraints.volumes { selectors += ofVolumes }
+        if case .besides(let zones)? = placeholder.zone, !zones.isEmpty {
+            let others: LabelRequirement = LabelRequirement(key: Placeholder.zoneKey, .isNotIn(zones))
+            selectors.append(NodeSelector([NodeSelectorTerm(labels: [others], fields: [])]))
+        }
         let excluded: [LabelRequirement] = placeholder.excludedNodes.map {
             LabelRequirement(key: "metadata.name", .isNotIn([$0.rawValue]))
         }

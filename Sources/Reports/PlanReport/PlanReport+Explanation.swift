@@ -65,8 +65,10 @@ extension PlanReport {
             pod.isTerminating
                 ? "Terminating on \(node). It holds its resources until it has ended"
                 : self.moveText(of: pod.key).map { "Still on \(node). \($0)" } ?? "Already bound to \(node)"
-        case .awaitingMembers where pod.stall?.launchedGang != nil: "Held back until its workers have nodes"
-        case .awaitingMembers: "Held back for a moment, because further members of its gang are being created"
+        case .delayed where pod.wait == .workers: "Held back until its workers have nodes"
+        case .delayed where pod.wait == .otherNewNodes:
+            "Held back for a moment, because its own new node is about to join"
+        case .delayed: "Held back for a moment, because further members of its gang are being created"
         case .gatedElsewhere(let gate):
             "Not planned: it waits for the scheduling gate \(gate), which Berth does not remove"
         case .foreignScheduler(let name): "Not planned: its scheduler \(name) is not among schedulerNames in berth.yaml"

@@ -9,7 +9,7 @@ extension ReasonText {
             return switch pending.evidence.invalidCause {
             case .field(let field): "correct \(field) in the manifest of the pod or its workload"
             case .expectation(let expected): "change the pod's manifest to have \(expected)"
-            case .partialSlices, .refusedCall, nil:
+            case .partialSlices, nil:
                 "correct the fields of the pod that the errors on standard error name"
             }
         case .groupInvalid:
@@ -17,7 +17,7 @@ extension ReasonText {
             return switch pending.evidence.invalidCause {
             case .field(let field): "correct \(field) on the members of \(gang)"
             case .partialSlices: "make \(gang) fill whole slices: change its number of pods, or their chips"
-            case .expectation, .refusedCall, nil: "correct the object that declares \(gang), such as its PodGroup"
+            case .expectation, nil: "correct the object that declares \(gang), such as its PodGroup"
             }
         case .pinnedNodeUnavailable: return "delete the pod, and create it without the node affinity to this node"
         default:

@@ -2,6 +2,7 @@ import CloudProviders
 import ClusterImport
 import KubernetesAPI
 import KubernetesClient
+import Primitives
 import SchedulingModel
 import Testing
 
@@ -278,6 +279,27 @@ struct ProvisioningRequestTests {
         world.pass(seconds: 900)
         await #expect(throws: NodePoolError(.noCapacity)) { try await provider.grow(self.request("promised", 2)) }
         #expect(try await world.names(RecordedWorld.requests) == [])
+    }
+
+    @Test("a request is not ignored while the autoscaler answers others")
+    func busy() async throws {
+        let world = RecordedWorld()
+        let provider = await world.provider(of: self.pool())
+        for token in ["first", "second"] {
+            await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request(token, 2)) }
+        }
+        world.pass(seconds: 50)
+        var path = RecordedWorld.requests
+        (path.namespace, path.name) = ("default", "first")
+        let condition: JSONTree = [
+            "type": "Provisioned", "status": "True", "reason": "CapacityIsProvisioned",
+            "lastTransitionTime": .string(UTCCalendar.text(secondsSince1970: world.now)),
+        ]
+        try await world.client.patch(path.subresource("status"), .merge, ["status": ["conditions": [condition]]])
+        world.pass(seconds: 50)
+        await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request("second", 2)) }
+        world.pass(seconds: 11)
+        await #expect(throws: NodePoolError(.invalid)) { try await provider.grow(self.request("second", 2)) }
     }
 
     @Test("the launch waits in GKE's queue, and only uses nodes of its own request")

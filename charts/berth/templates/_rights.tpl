@@ -30,6 +30,13 @@ except that an upgrade does not grant a right that the installed release needs a
 {{- $neededBefore = include "berth.neededRights" $installed | fromJson }}
 {{- end }}
 {{- $roles := dict "buyNodes" "buy-nodes" "allocateDevices" "allocate-devices" "nodeClaims" "node-claims" "clusterAPI" "cluster-api" "provisioningRequests" "provisioning-requests" }}
+{{- /* The machines of a removed pool can be deleted only with the rights of its provider. */}}
+{{- $hasMachines := false }}
+{{- if .Release.IsUpgrade }}
+{{- range (lookup "v1" "ConfigMap" .Release.Namespace "").items }}
+{{- if dig "metadata" "labels" "berth.dev/launch-claim" "" . }}{{ $hasMachines = true }}{{ end }}
+{{- end }}
+{{- end }}
 {{- $rights := dict }}
 {{- $lacked := dict }}
 {{- /* The rights of providers come last, because they are of no use without `buyNodes`. */}}
@@ -40,18 +47,17 @@ except that an upgrade does not grant a right that the installed release needs a
 {{- end }}
 {{- $value := get $.Values $name }}
 {{- if not (kindIs "bool" $value) }}
-{{- $value = and (hasKey $needed $name) (not (get $lacked $name)) (or (not $isOfProvider) $rights.buyNodes) }}
+{{- $value = and (hasKey $needed $name) (not (get $lacked $name)) }}
+{{- if and $hasMachines (not $value) (ne $name "allocateDevices") }}
+{{- $value = not (empty (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" (print "berth-" (get $roles $name)))) }}
+{{- end }}
+{{- $value = and $value (or (not $isOfProvider) $rights.buyNodes) }}
 {{- end }}
 {{- $_ := set $rights $name $value }}
 {{- end }}
 {{- /* These rights buy nothing, so an upgrade grants them too. */}}
 {{- $hasGuarantees := not (empty (dig "guarantees" nil (dig "queue" nil (.Values.configuration | default dict) | default dict))) }}
 {{- $_ := set $rights "passBudgets" (ternary .Values.passBudgets $hasGuarantees (kindIs "bool" .Values.passBudgets)) }}
-{{- /* The upgrade that removes the guarantees keeps the right to suspend, so that the new controller can resume the Jobs that the old one has suspended. */}}
-{{- if and (not $hasGuarantees) .Release.IsUpgrade }}
-{{- $before := lookup "v1" "ConfigMap" .Release.Namespace "berth" | dig "data" "berth.yaml" "{}" | fromYaml }}
-{{- $hasGuarantees = and (kindIs "map" $before.queue) (not (empty $before.queue.guarantees)) }}
-{{- end }}
-{{- $_ := set $rights "suspendJobs" (ternary .Values.suspendJobs $hasGuarantees (kindIs "bool" .Values.suspendJobs)) }}
+{{- $_ := set $rights "suspendJobs" (ternary .Values.suspendJobs true (kindIs "bool" .Values.suspendJobs)) }}
 {{- toJson $rights }}
 {{- end }}

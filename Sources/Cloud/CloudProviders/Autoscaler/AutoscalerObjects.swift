@@ -63,9 +63,10 @@ struct AutoscalerObjects: Sendable {
         }
     }
 
-    func requests(of pool: String) async throws(NodePoolError) -> [ProvisioningRequestObject] {
+    /// - Parameter pool: Nil for all requests in the namespace.
+    func requests(of pool: String?) async throws(NodePoolError) -> [ProvisioningRequestObject] {
         do throws(KubernetesError) {
-            let selection = ListSelection(labelSelector: "\(LaunchLabels.pool)=\(pool)")
+            let selection = ListSelection(labelSelector: pool.map { "\(LaunchLabels.pool)=\($0)" })
             return try await self.client.list(try await self.requests(), selection).objects
                 .compactMap { ProvisioningRequestObject($0.value, self.setting.provisioningClass) }
         } catch {

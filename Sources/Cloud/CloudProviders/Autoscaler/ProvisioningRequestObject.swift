@@ -8,6 +8,8 @@ struct ProvisioningRequestObject {
     let name: String
     let count: Int
     let state: ProvisioningOrder.State
+    /// When the autoscaler last changed a condition, in seconds since 1970; nil if it has set none.
+    let answerSeconds: Int64?
     /// A label that only the nodes of this request have; nil if the autoscaler provides none.
     let nodeLabel: (key: String, value: String)?
 
@@ -18,7 +20,11 @@ struct ProvisioningRequestObject {
         self.count = podSets.reduce(0) { $0 + Int(clamping: $1["count"]?.integer ?? 0) }
         let resize = object["status"]?["provisioningClassDetails"]?["ResizeRequestName"]?.string
         self.nodeLabel = resize.map { (ProviderSetting.ProvisioningRequests.nodeLabel, $0) }
-        self.state = Self.state(object["status"]?["conditions"].map { Array($0.elements) } ?? [], provisioningClass)
+        let conditions: [JSONValue] = object["status"]?["conditions"].map { Array($0.elements) } ?? []
+        self.state = Self.state(conditions, provisioningClass)
+        let isOfClass: Bool = object["spec"]?["provisioningClassName"]?.string == provisioningClass.rawValue
+        self.answerSeconds =
+            isOfClass ? conditions.compactMap { $0["lastTransitionTime"]?.string.flatMap(RFC3339.seconds) }.max() : nil
     }
 
     private static func state(

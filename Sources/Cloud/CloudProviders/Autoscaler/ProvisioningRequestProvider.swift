@@ -14,8 +14,7 @@ public import SchedulingModel
 /// cluster-autoscaler cannot be ordered to remove a node. `delete` only removes the nodes' scale-down protection. The
 /// autoscaler then removes the nodes.
 public struct ProvisioningRequestProvider: NodePoolProvider {
-    /// How long a request may have no condition at all. A cluster-autoscaler that handles the request's provisioning
-    /// class sets a condition within ten seconds.
+    /// How long a request may have no condition at all. The time counts from the autoscaler's last answer to any request.
     public static let acceptanceSeconds = ProvisioningOrder.acceptanceSeconds
 
     private let objects: AutoscalerObjects
@@ -118,8 +117,17 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
                 throw NodePoolError(.invalid, "token \(request.clientToken) belongs to another launch")
             }
             await self.memory.note([order.name], of: request.clientToken)
-            own += try await self.claimNew(request, order, own.count, waitedSeconds: self.now() - launch.sinceSeconds)
-            step = rules.next(order.state, nodeCount: own.count, waitedSeconds: self.now() - launch.sinceSeconds)
+            var since: Int64 = launch.sinceSeconds
+            // The autoscaler answers one request after the other.
+            if order.state == .ignored,
+                let last = try await self.objects.requests(of: nil).compactMap(\.answerSeconds).max(),
+                last > since
+            {
+                since = min(last, self.now())
+                await self.memory.restartWait(of: request.clientToken, now: since)
+            }
+            own += try await self.claimNew(request, order, own.count, waitedSeconds: self.now() - since)
+            step = rules.next(order.state, nodeCount: own.count, waitedSeconds: self.now() - since)
         } else {
             step = rules.withoutRequest(nodeCount: own.count, wasCreated: !launch.created.isEmpty)
         }

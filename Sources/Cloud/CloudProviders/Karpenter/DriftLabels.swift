@@ -3,7 +3,7 @@ import KubernetesAPI
 package import KubernetesClient
 import SchedulingModel
 
-/// Copies Karpenter's condition `Drifted` from Berth's NodeClaims to a label on their nodes.
+/// Copies Karpenter's condition `Drifted` to a label on nodes: on Berth's own, and on those of a gang once Karpenter replaces one.
 package struct DriftLabels: Sendable {
     private let client: KubernetesClient
     private var drifted: Set<String> = []
@@ -44,17 +44,43 @@ package struct DriftLabels: Sendable {
             ResourcePath(apiVersion: "v1", plural: "nodes"), ListSelection(labelSelector: NodeState.driftLabel)
         ).objects
         for name in self.drifted.subtracting(self.early).subtracting(nodes.map(\.key.name)).sorted() {
-            try await self.label(name, .string(Self.value))
+            try await Self.label(name, .string(Self.value), self.client)
         }
-        for node in nodes where !self.drifted.contains(node.key.name) {
-            guard node.value["metadata"]?["labels"]?[NodeState.driftLabel]?.string == Self.value else { continue }
-            try await self.label(node.key.name, .null)
+        let outdated: [ManifestObject] = nodes.filter {
+            !self.drifted.contains($0.key.name)
+                && $0.value["metadata"]?["labels"]?[NodeState.driftLabel]?.string == Self.value
+        }
+        let karpenters: Set<String> = Set(
+            outdated.filter { $0.value["metadata"]?["labels"]?[LaunchLabels.pool] == nil }.map(\.key.name))
+        let staying: Set<String> = karpenters.isEmpty ? [] : try await Self.drifted(among: karpenters, self.client)
+        for node in outdated where !staying.contains(node.key.name) {
+            try await Self.label(node.key.name, .null, self.client)
         }
     }
 
-    private func label(_ node: String, _ value: JSONTree) async throws(KubernetesError) {
+    /// Labels the drifted nodes among `nodes`, if `first` is one of them.
+    package static func write(
+        on nodes: Set<String>, following first: String, _ client: KubernetesClient
+    ) async throws(KubernetesError) {
+        let drifted: Set<String> = try await Self.drifted(among: nodes, client)
+        guard drifted.contains(first), drifted.count > 1 else { return }
+        for node in drifted.sorted() { try await Self.label(node, .string(Self.value), client) }
+    }
+
+    private static func drifted(
+        among nodes: Set<String>, _ client: KubernetesClient
+    ) async throws(KubernetesError) -> Set<String> {
+        let claims: [MachineClaim] = try await client.list(KarpenterObjects.claims).objects.compactMap {
+            MachineClaim($0.value)
+        }
+        return nodes.intersection(claims.filter { $0.drift != nil }.compactMap(\.nodeName))
+    }
+
+    private static func label(
+        _ node: String, _ value: JSONTree, _ client: KubernetesClient
+    ) async throws(KubernetesError) {
         do throws(KubernetesError) {
-            try await self.client.patch(
+            try await client.patch(
                 .node(node), .merge, ["metadata": ["labels": .object([.init(NodeState.driftLabel, value)])]])
         } catch {
             if error.status?.code != 404 { throw error }

@@ -5,7 +5,7 @@ import SchedulingModel
 
 /// The API calls for NodeClaims and their node class.
 struct KarpenterObjects: Sendable {
-    private static let claims = ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodeclaims")
+    static let claims = ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodeclaims")
 
     let client: KubernetesClient
 

@@ -53,6 +53,12 @@ extension Controller {
         }
         self.finishStop(by: action, result)
         if case .succeeded = result { self.noteSuccess(action) }
+        switch (action.kind, result) {
+        // A call whose reply is lost may have placed the pod too.
+        case (.release(let target, let place), .unknown), (.bind(let target, let place), .unknown):
+            self.record(place.startTerms, of: target)
+        default: break
+        }
         // The read updated the cache. Import it too, because the result omits some data, such as the devices reserved
         // for the pod.
         if case .found = result { self.importSoon() }
@@ -70,6 +76,7 @@ extension Controller {
                 self.reporting.events.append(ClusterEvent(endingOnSpot: target, pod.stopCost, assignment.node))
             }
             self.record(assignment.startTerms, of: target)
+            if assignment.spansZones { self.reporting.events.append(ClusterEvent(spanningZones: target)) }
             if assignment.isAboveGuarantee { self.reporting.events.append(ClusterEvent(aboveGuarantee: target)) }
             guard let created = self.loop.pod(action.target.key)?.state.creationSeconds, created > 0 else { return }
             self.metrics.observe(.placementTime, [action.kind.title], Double(max(0, Timestamp.seconds - created)))

@@ -10,6 +10,8 @@ import SchedulingModel
 public struct CapacityOptions: Sendable {
     /// Buys the machines of the configured pools.
     public var provider: any NodePoolProvider
+    /// Lets `provider` serve a pool that is no longer in the settings. It gets `LaunchClaim.provider`.
+    package var recallProvider: @Sendable (String) async -> Void = { _ in }
     /// How long after its launch a machine may take to become a usable node. After that, Berth deletes the machine.
     public var joinTimeout = Duration.seconds(900)
     /// How long a bought node must have been empty before it is scaled down.

@@ -2,6 +2,7 @@ public import CloudProviders
 public import ClusterImport
 import ControlLoop
 import KubernetesClient
+import SchedulingModel
 
 /// Bought nodes, and machines that a cloud reclaims.
 extension Controller {
@@ -30,7 +31,10 @@ extension Controller {
     /// Writes the interruption notices and the evictions that they cause to the audit log. These decisions are made
     /// between scheduling cycles, so no plan records them.
     func auditNotices(_ output: Output) {
-        for record in output.noticeRecords { self.journal.audit(record) }
+        for record in output.noticeRecords {
+            self.journal.audit(record)
+            self.labelDrift(after: record)
+        }
         let evictions = output.actions.filter {
             if case .evict(_, let reason) = $0.kind { reason.isInterruption } else { false }
         }
@@ -40,6 +44,20 @@ extension Controller {
             self.journal.audit(
                 DecisionRecord(
                     atMillis: self.nowMillis, cycle: published.cycle, snapshotDigest: digest, action: action))
+        }
+    }
+
+    /// Karpenter replaces its drifted nodes one by one. With the labels, a gang leaves all of them in one restart.
+    private func labelDrift(after record: NoticeRecord) {
+        guard self.buysNodes, case let nodes = self.loop.read({ $0.nodesOfGangs(drainedIn: record) }), nodes.count > 1
+        else { return }
+        let client: KubernetesClient = self.client.fenced(by: self.election.fence)
+        self.startCall { controller in
+            do throws(KubernetesError) {
+                try await DriftLabels.write(on: Set(nodes.map(\.rawValue)), following: record.node.rawValue, client)
+            } catch {
+                controller.journal.log(.warning, "cannot label drifted nodes", [("error", "\(error)")])
+            }
         }
     }
 
@@ -57,6 +75,10 @@ extension Controller {
     }
 
     private func perform(_ action: PoolAction) async {
+        // A pool is listed before any other call about it.
+        if case .list(let pool) = action.kind, let text = self.loop.read({ $0.formerProvider(of: pool) }) {
+            await self.options.capacity?.recallProvider(text)
+        }
         switch action.kind {
         case .launch, .list:
             // A provider may wait for its cloud, or send many requests side by side.

@@ -177,9 +177,21 @@ struct PoolActionPerformer: Sendable {
                 .init(DisruptionOwner.scaleDownDisabled, "true"), .init(DisruptionOwner.annotation, "true"),
             ])
         }
+        if taint == .kept, let marks = Self.marks(ofKept: node, isKept: isPresent) { metadata["annotations"] = marks }
         let patch: JSONTree = ["metadata": metadata, "spec": ["taints": .array(taints)]]
         self.writes.note(try await self.client.patch(path, .merge, patch), of: .node(name))
         return .succeeded
+    }
+
+    /// The change of annotations that keeps Karpenter from removing one of its own nodes, or lets it again. Nil for a node
+    /// that Berth has bought, or that a user has marked.
+    private static func marks(ofKept node: JSONTree, isKept: Bool) -> JSONTree? {
+        func has(_ part: String, _ key: String) -> Bool { node[path: ["metadata", part, key]] != nil }
+        let mayChange: Bool =
+            isKept
+            ? !has("annotations", DisruptionMarks.doNotDisrupt) : has("annotations", DisruptionOwner.annotation)
+        guard mayChange, !has("labels", NodePool.label) else { return nil }
+        return .object(DisruptionMarks.ofOwnedPod.map { .init($0, isKept ? "true" : .null) })
     }
 
     private func mark(_ target: PodTarget, _ mark: CheckpointMark) async throws(KubernetesError) -> PoolResult {

@@ -40,6 +40,17 @@ extension ClusterEvent {
             isWarning: false, action: "Scheduling")
     }
 
+    /// The event for one member of a gang that starts on new machines in several zones.
+    init(spanningZones target: PodTarget) {
+        self.init(
+            apiVersion: "v1", kind: "Pod", namespace: target.key.namespace, name: target.key.name, uid: target.uid,
+            reason: "GangSpansZones",
+            note:
+                "the gang spans zones, because no zone had all its machines. Traffic between zones is slower, and may be "
+                + "billed. To wait for one zone instead, set berth.dev/topology-required: topology.kubernetes.io/zone",
+            isWarning: true, action: "Scheduling")
+    }
+
     /// Tells both teams that a take-back will evict the last ready replica of a service at this time.
     static func warnings(ofLast replica: PodTarget, for holder: PodTarget, at time: String) -> [ClusterEvent] {
         let stop =
@@ -122,8 +133,8 @@ extension EvictionReason {
             "gang \(gang) cannot be completed: one of its pods cannot be bound to its node and will not be replaced. "
                 + "Other pods get its capacity; create the gang again"
         case .notStarted(let gang):
-            "gang \(gang) has not started within health.startTimeoutSeconds; its pods are evicted, and it queues again "
-                + "after a pause"
+            "gang \(gang) has not started: an image has failed to pull for 15 minutes, or health.startTimeoutSeconds "
+                + "have passed. Its pods are stopped, and it queues again after a pause"
         case .preempted(let preemptor): "evicted for \(audience.name("pod", preemptor)), which has a higher priority"
         case .overran(let holder):
             "evicted for \(audience.name("pod", holder)): its workload borrowed reserved capacity, which is needed now "

@@ -12,7 +12,7 @@ struct SuspendedJobs {
     fileprivate(set) var round: Task<Void, Never>?
 }
 
-/// Resumes each Job that a take-back has suspended, as soon as its pods have been deleted. Its new pods wait in the queue.
+/// Resumes each Job that Berth has suspended, as soon as its pods have been deleted. Its new pods wait in the queue.
 extension Controller {
     /// The pause before a failed patch is repeated.
     private static let resumePause: Duration = .seconds(2)

@@ -11,8 +11,6 @@ import SchedulingModel
 ///    So does a pod that would otherwise evict others.
 /// 3. An avoided machine is not scaled down until the cloud has accepted the cheaper launch.
 struct EmptyMachines: Sendable {
-    /// What surveys have found: the price of each pod's machine, or `.max` if it gets none.
-    private(set) var plannedPrices: [PodKey: Int64]
     /// The nodes that each pod avoids, cheapest first.
     private(set) var avoided: [PodKey: [NodeName]] = [:]
     /// When the first pod stops avoiding nodes.
@@ -24,8 +22,6 @@ struct EmptyMachines: Sendable {
     /// The nodes of cloud machines to which no work is bound. Nil until the first review with pools.
     private var unused: Set<NodeName>?
 
-    init(plannedPrices: [PodKey: Int64]) { self.plannedPrices = plannedPrices }
-
     /// Whether a machine costs at most a quarter more than the pod's own.
     private static func isAffordable(_ price: Int64, beside own: Int64) -> Bool { price - price / 5 <= own }
 
@@ -36,7 +32,10 @@ struct EmptyMachines: Sendable {
     ///   - offSpot: See `SpotAvoidance.pods`.
     /// - Complexity: Linear in the changes. While pods wait beside an empty machine, also in those pods, and in
     ///   the machines and offerings for each kind of pod. Each such machine with nominees is compared with each pod.
-    mutating func review(since kept: KeptSnapshot, _ facts: DecidedFacts, offSpot: Set<PodKey>, _ view: ClusterView) {
+    mutating func review(
+        since kept: KeptSnapshot, _ facts: DecidedFacts, offSpot: Set<PodKey>, _ waits: PurchaseWaits,
+        _ view: ClusterView
+    ) {
         self.noteChanges(since: kept, view)
         (self.avoided, self.prices, self.deadline) = ([:], [:], nil)
         guard !self.waiting.isEmpty, case let machines = view.machinesToGiveUp(among: self.unused ?? [], facts),
@@ -69,15 +68,15 @@ struct EmptyMachines: Sendable {
             guard case let suitable = contested.filter({ $0.node.runs(example) }), !suitable.isEmpty,
                 let cheapest = offerings.first(where: { $0.runs(example) })
             else { continue }
-            self.avoid(suitable, for: equals, leastPrice: cheapest.pricePerHourMicroUSD, view)
+            self.avoid(suitable, for: equals, leastPrice: cheapest.pricePerHourMicroUSD, waits, view)
         }
     }
 
     private mutating func avoid(
-        _ suitable: [EmptyMachine], for pods: [PodState], leastPrice: Int64, _ view: ClusterView
+        _ suitable: [EmptyMachine], for pods: [PodState], leastPrice: Int64, _ waits: PurchaseWaits, _ view: ClusterView
     ) {
         for pod in pods {
-            let own: Int64 = max(leastPrice, self.plannedPrices[pod.key] ?? 0)
+            let own: Int64 = max(leastPrice, waits.ownPrice(of: pod.key))
             // A newer machine may have been bought for the pod. So no pod can cause one purchase after another.
             let expensive: [EmptyMachine] = suitable.filter {
                 !Self.isAffordable($0.price, beside: own) && $0.orderSeconds < view.creationSeconds(of: pod)
@@ -101,7 +100,6 @@ struct EmptyMachines: Sendable {
                 self.waiting.insert(key)
             } else {
                 self.waiting.remove(key)
-                self.plannedPrices[key] = nil
             }
         }
         for name in nodes {
@@ -116,40 +114,35 @@ struct EmptyMachines: Sendable {
     }
 
     /// Call it instead of `review` while there are no pools.
-    mutating func rest() { if self.unused != nil { self = EmptyMachines(plannedPrices: [:]) } }
+    mutating func rest() { if self.unused != nil { self = EmptyMachines() } }
 
-    /// Removes the preemptions for pods that could have an empty machine, and lets these pods take any.
+    /// Removes the preemptions for pods that could have an empty machine.
     ///
-    /// - Returns: These pods.
-    mutating func admitPreemptors(of plan: inout Plan) -> [PodKey] {
-        guard !self.avoided.isEmpty else { return [] }
+    /// - Returns: The new own prices of these pods, which let them take any.
+    func admitPreemptors(of plan: inout Plan) -> [PodKey: Int64] {
+        guard !self.avoided.isEmpty else { return [:] }
         let admitted: [PodKey] = (plan.preemptions.flatMap(\.reservations).map(\.pod) + plan.deferredPreemptors)
             .filter { self.avoided[$0] != nil }
-        for pod in admitted { self.plannedPrices[pod] = .max }
         plan.preemptions.removeAll { $0.reservations.contains { self.avoided[$0.pod] != nil } }
-        return admitted
+        return Dictionary(admitted.map { ($0, .max) }) { $1 }
     }
 
     // MARK: Surveys
 
-    /// Notes what the survey would buy for the pods that avoid nodes.
-    ///
-    /// - Returns: The pods that may now take such a node. Their purchases are no longer needed as planned.
-    mutating func note(_ purchases: [Purchase], unserved: [UnservedPod]) -> Set<PodKey> {
-        guard !self.avoided.isEmpty else { return [] }
-        let planned: [(pod: PodKey, price: Int64)] =
-            purchases.flatMap { purchase in
-                purchase.pods.map { ($0, purchase.pricePerHourMicroUSD / Int64(max(1, purchase.nodeCount))) }
-            } + unserved.map { ($0.pod, .max) }
-        var admitted: Set<PodKey> = []
-        for (pod, price) in planned {
-            guard let cheapest = self.avoided[pod]?.first.flatMap({ self.prices[$0] }),
+    /// The new own prices of the pods that may now take an avoided node. Their purchases are no longer needed as planned.
+    func raisedPrices(_ supplies: [PodKey: Supply]) -> [PodKey: Int64] {
+        self.avoided.reduce(into: [:]) { raised, avoided in
+            let price: Int64 =
+                switch supplies[avoided.key] {
+                case .buyable(let price)?: price
+                case .unavailable?: .max
+                case .coming?, nil: .min
+                }
+            guard let cheapest = avoided.value.first.flatMap({ self.prices[$0] }),
                 Self.isAffordable(cheapest, beside: price)
-            else { continue }
-            self.plannedPrices[pod] = max(price, self.plannedPrices[pod] ?? 0)
-            admitted.insert(pod)
+            else { return }
+            raised[avoided.key] = price
         }
-        return admitted
     }
 
     /// One avoided node for each pod whose own machine may still be refused.
@@ -166,19 +159,6 @@ struct EmptyMachines: Sendable {
                 left.first { !closed.contains($0) } ?? left.first { view.fate(of: $0) != .stays && !view.isTaken($0) }
             if let node { nodes.insert(node) }
         }
-    }
-
-    /// The plan with the true reasons. The planner takes the avoided nodes for the pod's own affinity.
-    func explaining(_ plan: Plan) -> Plan {
-        guard !self.avoided.isEmpty else { return plan }
-        var plan: Plan = plan
-        for (index, pending) in plan.pending.enumerated() where pending.reason.isForLackOfNodes {
-            guard let node = self.avoided[pending.pod]?.first else { continue }
-            let detail: String = "it would keep the empty node \(node), so Berth buys a cheaper machine for it"
-            plan.pending[index] = PendingPod(
-                pod: pending.pod, group: pending.group, reason: .unsuitableGPUs, evidence: Evidence(detail: detail))
-        }
-        return plan
     }
 }
 

@@ -36,14 +36,9 @@ struct FutureCluster {
             nodes[name] = node.state
             if let token = node.token { self.tokens[name] = token }
         }
-        let early: [String: [NodeName]] = view.launches.earlyNodes(view.poolView)
+        let early: [String: [NodeName]] = Self.countingEarlyNodes(nodes, view)
         for launch in view.launches.all {
-            // A node that registers before the provider's answer must not count as missing too. The purchase may have
-            // counted on an older one.
-            let present: [NodeName] = early[launch.claim.token, default: []].filter { name in
-                nodes[name]?.creationSeconds ?? 0 > launch.claim.sinceMillis / 1000 && nodes[name]?.isClosed == false
-                    && view.workPods(on: name).allSatisfy { launch.claim.plans(view.workload(of: $0.state)) }
-            }
+            let present: [NodeName] = early[launch.claim.token] ?? []
             for name in present { self.tokens[name] = launch.claim.token }
             for name in view.missingNodes(of: launch).sorted().dropLast(present.count) {
                 guard
@@ -69,7 +64,12 @@ struct FutureCluster {
         let offSpot: Set<PodKey> = drained.isEmpty ? anchors : anchors.union(view.podsLeavingSpot(among: snapshot.pods))
         let moves: Set<PodKey> = anchors.union(drained)
         Self.closeKeptPlaces(among: &pods, to: moves)
-        for index in pods.indices where moves.contains(pods[index].key) && pods[index].node != nil {
+        for index in pods.indices where moves.contains(pods[index].key) {
+            guard pods[index].node != nil else {
+                // Its gang moves as a whole.
+                if drained.contains(pods[index].key) { pods[index] = pods[index].avoiding(leaving.passing) }
+                continue
+            }
             let present: PodState
             var successor: PodState
             (present, successor) = pods[index].moving
@@ -82,6 +82,29 @@ struct FutureCluster {
         // Sorted, they make each later plan quicker.
         (trial.nodes, trial.pods) = (self.snapshot.nodes, self.snapshot.pods)
         self.trial = trial
+    }
+
+    /// By token: the nodes that have come, and must not count as missing too. A node without an owner counts for the oldest
+    /// launch of its offering, unless other work uses it or a purchase may have counted on it.
+    private static func countingEarlyNodes(_ nodes: [NodeName: NodeState], _ view: ClusterView) -> [String: [NodeName]]
+    {
+        let early: EarlyNodes = EarlyNodes(of: view.launches, view.poolView)
+        var counted: [String: [NodeName]] = early.named
+        for (offering, alike) in early.alike {
+            let claims: [LaunchClaim] = view.launches.busy.map(\.claim)
+                .filter { $0.phase == .launching && $0.offeringID == offering }
+                .sorted { ($0.sinceMillis, $0.token) < ($1.sinceMillis, $1.token) }
+            for node in alike where nodes[node.name]?.isClosed == false {
+                let isUsedByOthers: Bool = view.workPods(on: node.name).contains { pod in
+                    !claims.contains { $0.plans(view.workload(of: pod.state)) }
+                }
+                guard !isUsedByOthers, let claim = claims.first(where: { counted[$0.token]?.count ?? 0 < $0.count }),
+                    node.creationSeconds > claim.sinceMillis / 1000
+                else { continue }
+                counted[claim.token, default: []].append(node.name)
+            }
+        }
+        return counted
     }
 
     /// Keeps the pods that have yet to move off the places of earlier moves. Any pod of a controller may take its stand-ins'

@@ -7,6 +7,10 @@ struct Outlook {
     let plan: Plan
     /// The nodes that pending pods will run on.
     let usedNodes: Set<NodeName>
+    /// See `LeavingWork.driftedGangs`.
+    let driftedGangs: [PodGroupKey: [PodKey]]
+    /// The pods that the present plan finds above their guarantee by itself.
+    private let knownAboveGuarantee: Set<PodKey>
 
     /// Nodes that are being emptied get no pods, unless using them leaves fewer pods pending.
     ///
@@ -22,6 +26,11 @@ struct Outlook {
             let better = try open.trial.plan()
             if better.pending.count < plan.pending.count { (future, plan) = (open, better) }
         }
+        self.knownAboveGuarantee = Set(
+            present.pending.filter { $0.reason == .aboveGuarantee }.map(\.pod).filter {
+                snapshot.podIndex(of: $0).flatMap { snapshot.pods[$0].wait } == nil
+            })
+        self.driftedGangs = leaving.driftedGangs
         self.future = future
         self.plan = plan
         self.usedNodes = Set(plan.assignments.map(\.node))
@@ -47,6 +56,17 @@ struct Outlook {
         return Dictionary(ready.map { ($0.pod, $0) }) { $1 }
     }
 
+    /// The `driftedGangs` whose members all have places on nodes that exist, or that the cloud has granted. Sorted.
+    func servedGangs(_ view: ClusterView) -> [PodGroupKey] {
+        guard !self.driftedGangs.isEmpty else { return [] }
+        let served: Set<PodKey> = Set(
+            self.plan.assignments.filter {
+                self.future.tokens[$0.node].flatMap { view.launches[$0] }?.claim.phase != .launching
+            }.map(\.pod))
+        return self.driftedGangs.filter { view.interrupted.answers[$0.key] == .replace && served.isSuperset(of: $0.value) }.keys
+            .sorted()
+    }
+
     func prospects(_ view: ClusterView) -> LeavingWork.Prospects {
         LeavingWork.Prospects(
             ready: self.placesOnReadyNodes(view), unplaced: Set(self.plan.pending.map(\.pod)),
@@ -57,7 +77,8 @@ struct Outlook {
     func decision(_ purchases: PurchasePlan?, _ view: ClusterView) -> CapacityDecision {
         var decision = CapacityDecision(purchases: purchases)
         decision.aboveGuarantee =
-            self.plan.pending.filter { $0.reason == .aboveGuarantee } + (purchases?.aboveGuarantee ?? [])
+            self.plan.pending.filter { $0.reason == .aboveGuarantee && !self.knownAboveGuarantee.contains($0.pod) }
+            + (purchases?.aboveGuarantee ?? [])
         for assignment in self.plan.assignments {
             if self.future.starting[assignment.node] != nil { decision.startingNodes[assignment.pod] = assignment.node }
             guard let token = self.future.tokens[assignment.node] else { continue }

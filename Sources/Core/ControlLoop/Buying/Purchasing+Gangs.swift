@@ -24,15 +24,49 @@ extension Purchasing {
         return min(purchase.nodeCount, max(1, (missing + membersPerNode - 1) / membersPerNode))
     }
 
+    /// For the purchases that are the last chance of their gangs to get one zone: how many machines the short offerings of
+    /// other zones have. Such a purchase keeps what comes if these can make up the rest.
+    ///
+    /// - Complexity: One plan of purchases, but only if other zones were short.
+    static func countsInOtherZones(
+        for purchases: [Purchase], _ outlook: Outlook, _ view: ClusterView
+    ) throws(RefusedPlan) -> [Purchase: Int] {
+        let left: [NodeOffering.ID: Int] = view.launches.backoff.shortages.leftCounts(atSeconds: view.now.seconds)
+        guard left.values.contains(where: { $0 > 0 }) else { return [:] }
+        var counts: [Purchase: Int] = [:]
+        for purchase in purchases where purchase.nodeCount > 1 && purchase.group.map(view.maySpanZones) == true {
+            let workers: [PodState] = purchase.pods.compactMap(outlook.future.snapshot.podIndex)
+                .map { outlook.future.snapshot.pods[$0] }.filter(\.usesDevices)
+            let count: Int = left.reduce(0) { sum, short in
+                guard let other = view.templates.offering(short.key.key, in: short.key.pool),
+                    other.key.zone != purchase.offering.zone, other.deviceCount >= purchase.deviceCount,
+                    other.template.slice == nil, workers.allSatisfy(other.runs)
+                else { return sum }
+                return sum + short.value
+            }
+            if count > 0 { counts[purchase] = count }
+        }
+        guard !counts.isEmpty else { return [:] }
+        let tried: Set<NodeOffering.ID> = view.launches.backoff.blocked(atSeconds: view.now.seconds).union(left.keys)
+            .union(counts.keys.map { NodeOffering.ID(pool: $0.pool, key: $0.offering) })
+        let untried: PurchasePlan = try Self.planner(for: outlook.plan.pending, view).plan(
+            outlook.future.trial, leaving: outlook.plan, pools: view.countedPools.blocking(tried),
+            atSeconds: view.wallSeconds)
+        let hopeful: Set<PodGroupKey?> = Set(untried.purchases.map(\.group))
+        return counts.filter { !hopeful.contains($0.key.group) }
+    }
+
     /// If the members that a gang loses cannot be replaced, plans purchases for moving the whole gang instead.
     /// Replacement is impossible if the gang's topology domain has no capacity and no launch is sure to be in that
     /// domain. The result is used only if the whole gang gets nodes and fewer pods are left without a node.
     static func move(
-        insteadOf purchases: PurchasePlan, _ plan: Plan, _ snapshot: ClusterSnapshot, _ view: ClusterView
+        insteadOf purchases: PurchasePlan, _ outlook: Outlook, _ plan: Plan, _ snapshot: ClusterSnapshot, _ view: ClusterView
     ) throws(RefusedPlan) -> (gang: PodGroupKey, purchases: PurchasePlan)? {
         let planner = Self.planner(for: plan.pending, view)
         let unserved = Set(purchases.unserved.map(\.pod))
         for gang in view.interrupted.answers.keys.sorted() where view.interrupted.answers[gang] == .replace {
+            // Its other members may stay if they get no new nodes.
+            guard outlook.driftedGangs[gang] == nil else { continue }
             let members = view.holders(of: gang)
             let keys = Set(members.map(\.state.key))
             guard !keys.isDisjoint(with: unserved), view.survivesRestart(members.map(\.state)) else {
@@ -49,6 +83,16 @@ extension Purchasing {
             }
         }
         return nil
+    }
+}
+
+extension ClusterView {
+    /// Whether the gang needs no common domain: by its topology, its affinities, EFA or a ComputeDomain.
+    func maySpanZones(_ gang: PodGroupKey) -> Bool {
+        self.gangs.groups(of: gang).allSatisfy { $0.exclusiveAxis == nil && !$0.topology.contains(where: \.isRequired) }
+            && self.stayingMembers(of: gang).map(\.state).allSatisfy {
+                !$0.needsEFA && $0.channelCount == 0 && $0.constraints.requiredPodAffinity.isEmpty
+            }
     }
 }
 

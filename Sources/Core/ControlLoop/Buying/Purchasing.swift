@@ -39,15 +39,8 @@ struct Purchasing: Sendable {
         let podsByToken = Dictionary(grouping: outlook.plan.assignments) { future.tokens[$0.node] }
         let short = minimums.poolsInNeed(view)
         let open: [Launch] = view.launches.busy.filter { $0.claim.phase == .launching }
-        let needed: Set<NodeOffering.ID> = Set(
-            open.filter { podsByToken[$0.claim.token] != nil }.map(\.claim.offeringID))
-        lazy var early: [String: [NodeName]] = view.launches.earlyNodes(view.poolView)
         return open.filter { $0.tries == 0 }.map { launch in
             let token = launch.claim.token
-            // The node that took this launch's work may be another launch's, whose work then needs this machine.
-            if podsByToken[token] == nil, needed.contains(launch.claim.offeringID), early[token]?.isEmpty == false {
-                return .confirmLaunch(token: token, pods: [])
-            }
             if short.contains(launch.claim.pool) || view.awaitsMove(launch) || spares.needs(launch.claim) {
                 return .confirmLaunch(token: token, pods: [])
             }
@@ -80,14 +73,17 @@ struct Purchasing: Sendable {
     ) throws(RefusedPlan) -> (purchases: PurchasePlan, proposals: [Proposal]) {
         var proposals: [Proposal] = []
         var purchases = try self.bestPurchases(for: outlook.plan, outlook.future, view)
-        if let (gang, moved) = try Self.move(insteadOf: purchases, present.plan, present.snapshot, view) {
+        if let (gang, moved) = try Self.move(insteadOf: purchases, outlook, present.plan, present.snapshot, view) {
             proposals.append(.moveGang(gang))
             purchases = moved
         }
         WidePurchases(in: outlook.future.snapshot, avoiding: self.vain, view).widen(&purchases)
         PoolMinimums.addKeptHours(to: &purchases, view)
         purchases.knownMarkets = view.templates.pools.flatMap(\.offerings).filter { $0.lesson != nil }
-        proposals += purchases.purchases.map { .buy($0, minCount: Self.leastNodeCount(of: $0, outlook.plan, view)) }
+        let elsewhere: [Purchase: Int] = try Self.countsInOtherZones(for: purchases.purchases, outlook, view)
+        proposals += purchases.purchases.map {
+            .buy($0, minCount: max(1, Self.leastNodeCount(of: $0, outlook.plan, view) - elsewhere[$0, default: 0]))
+        }
         try self.explainUnserved(&purchases, view)
         // Try again when the next back-off ends: that offering may serve these pods.
         if !purchases.unserved.isEmpty {

@@ -4,22 +4,18 @@ import SchedulingModel
 /// The waiting pods that Berth places on no spot node, because `SpotRule` would buy other machines for them.
 struct SpotAvoidance: Sendable {
     private(set) var pods: Set<PodKey> = []
-    /// Pods for which the pools can buy nothing else after all. They take free spot capacity instead of waiting.
-    private(set) var excused: Set<PodKey>
     /// The replicas with devices that have no node, and those of them that are anchors.
     private var replicas: Set<PodKey> = []
     private var anchors: Set<PodKey> = []
     /// The pools for which `pods` was decided.
     private var pools: [NodePool] = []
 
-    init(excusing excused: Set<PodKey>) { self.excused = excused }
-
     var isEmpty: Bool { self.pools.isEmpty }
 
     /// Decides again for these pods and their gangs, or for all pods if the pools have changed.
     ///
     /// - Returns: The pods for which the answer has changed.
-    mutating func review(_ changed: Set<PodKey>, _ view: ClusterView) -> [PodKey] {
+    mutating func review(_ changed: Set<PodKey>, _ waits: PurchaseWaits, _ view: ClusterView) -> [PodKey] {
         let hasSamePools = exchange(&self.pools, with: view.templates.declared) == view.templates.declared
         var (gangs, flipped) = (Set<PodGroupKey>(), [PodKey]())
         lazy var rule = view.spotRule
@@ -39,7 +35,7 @@ struct SpotAvoidance: Sendable {
                 let isAtRisk = member.state.stopCost.peerLoss == .goesOn ? lonersAvoidSpot : avoidsSpot
                 let key = member.state.key
                 let isForeign: Bool = view.configuration.isForeign(member)
-                let avoids = (isAtRisk || self.anchors.contains(key)) && !isForeign && !self.excused.contains(key)
+                let avoids = (isAtRisk || self.anchors.contains(key)) && !isForeign && !waits.takesSpot(key)
                 if avoids ? self.pods.insert(key).inserted : self.pods.remove(key) != nil { flipped.append(key) }
             }
         }
@@ -60,24 +56,23 @@ struct SpotAvoidance: Sendable {
         return self.anchors.symmetricDifference(before).compactMap { view.pods[$0] }
     }
 
-    /// Excuses the pods that no purchase serves. A job waits if its machines are only sold out for now, and an anchor does not.
-    /// Nor does an anchor wait whose claim is allocated already, because no new node can serve it.
-    ///
-    /// - Returns: These pods.
-    mutating func excuse(_ unserved: [UnservedPod], among pending: [PendingPod]) -> [PodKey] {
+    /// The pods that are to take free spot capacity, because nothing else can be bought. A job waits if its machines are only
+    /// sold out for now, and an anchor does not. Nor does an anchor whose claim is allocated, because no new node can serve it.
+    func podsWithoutChoice(_ supplies: [PodKey: Supply], among pending: [PendingPod]) -> [PodKey] {
         let tied: Set<PodKey> = self.anchors.intersection(
             pending.lazy.filter { $0.reason == .claimAllocatedElsewhere }.map(\.pod))
-        let keys = unserved.filter {
-            self.pods.contains($0.pod) && ($0.reason != .notForLackOfNodes || tied.contains($0.pod))
-                && ($0.reason != .offeringsExhausted || !$0.fullPools.isEmpty || self.anchors.contains($0.pod))
-        }.map(\.pod)
-        self.excused.formUnion(keys)
-        return keys
+        return self.pods.filter { pod in
+            guard case .unavailable(let unserved)? = supplies[pod] else { return false }
+            return switch unserved.reason {
+            case .notForLackOfNodes: tied.contains(pod)
+            case .offeringsExhausted: !unserved.fullPools.isEmpty || self.anchors.contains(pod)
+            default: true
+            }
+        }.sorted()
     }
 
     mutating func forget(_ pod: PodKey) {
         self.pods.remove(pod)
-        self.excused.remove(pod)
         self.replicas.remove(pod)
     }
 }

@@ -197,7 +197,7 @@ extension EvictionCause {
         case .repair, .retiredNode: 3
         case .preemption, .lateBorrower, .guarantee: 2
         case .move: 1
-        case .restart, .lostPin, .brokenGang, .advice: 0
+        case .restart, .failedStart, .lostPin, .brokenGang, .advice: 0
         }
     }
 }

@@ -13,7 +13,8 @@ extension ClusterView {
         case .overran: .lateBorrower
         case .aboveGuarantee: .guarantee
         case .consolidated, .replaced, .moved, .leavesSpot: .move
-        case .gangIncomplete, .notStarted, .pinnedWithoutRoom: .restart
+        case .gangIncomplete, .pinnedWithoutRoom: .restart
+        case .notStarted: .failedStart
         case .pinnedToLostNode: .lostPin
         case .gangBroken: .brokenGang
         }

@@ -2,17 +2,28 @@ import CapacityPlanner
 import SchedulingCycle
 import SchedulingModel
 
-/// Keeps the machines of each launch for the work that its claim records.
+/// Holds the unused nodes of each launch for the work that its claim records, until that work has started or the launch
+/// is late. If other work takes a node, the next survey buys what is missing.
 ///
 /// A waiting pod gets a `boughtNode`. Work that cannot take its nodes yet also gets stand-ins there: a gang whose other
 /// nodes are still coming, and the successors of displaced pods. The real plan and the `FutureCluster` both use this
 /// type, so they give a machine to the same work.
 struct LaunchHolds {
+    private struct Place {
+        let pod: PodState
+        let workload: StandIn.Workload
+        let node: NodeName
+    }
+
     /// See `PodState.boughtNode`.
     private(set) var nodes: [PodKey: NodeName] = [:]
     private(set) var standIns: [PodState] = []
     /// The launches whose holds have ended.
     private(set) var endedTokens: [String] = []
+    private var places: [Place] = []
+    /// For each node, the workloads that have their places there. Two launches may name one node for a gang.
+    private var holders: [NodeName: Set<StandIn.Workload>] = [:]
+    private var demand: RecordedDemand
 
     /// The most stand-ins for single pods, because each slows every cycle.
     private static let singleLimit: Int = 64
@@ -28,7 +39,7 @@ struct LaunchHolds {
             grouping: view.interrupted.notices.keys.flatMap(view.workPods).map(\.state).filter {
                 $0.group == nil && $0.node != nil && !view.outlastsNotice($0)
             }, by: view.workload)
-        let matching: LaunchMatching = LaunchMatching(view, futureNodes: nil) { workload in
+        self.init(on: view.nodes, view) { workload in
             guard case .controller(let controller) = workload else {
                 let members: [ObservedPod] = workload.gang.map(view.stayingMembers) ?? []
                 return view.members(
@@ -39,7 +50,20 @@ struct LaunchHolds {
             }
             return (waiting.map(\.state) + displaced[workload, default: []]).map(planned)
         }
-        self.init(matching, on: view.nodes, view)
+    }
+
+    /// The holds once all nodes have come, and the displaced pods wait.
+    init(_ view: ClusterView, futureNodes: [NodeName: NodeState], pods: [PodState]) {
+        let unbound: [PodState] = pods.filter { $0.node == nil }
+        let standIns: [PodState] = unbound.filter { $0.standIn != nil }
+        let waiting: [StandIn.Workload: [PodState]] = Dictionary(
+            grouping: unbound.filter { $0.standIn == nil }, by: view.workload)
+        self.init(on: futureNodes, view) { workload in
+            guard workload.gang == nil else {
+                return view.members(of: workload, waiting: waiting[workload] ?? [], standIns)
+            }
+            return waiting[workload, default: []].filter { [.pending, .delayed].contains($0.schedulingPhase) }
+        }
     }
 
     /// The existing nodes that launches keep for waiting work. A replica that does not lead knows only the claims.
@@ -51,31 +75,70 @@ struct LaunchHolds {
         return Set(holds.nodes.values).union(holds.standIns.compactMap(\.nominatedNode))
     }
 
-    /// The holds once all nodes have come, and the displaced pods wait.
-    init(_ view: ClusterView, futureNodes: [NodeName: NodeState], pods: [PodState]) {
-        let unbound: [PodState] = pods.filter { $0.node == nil }
-        let standIns: [PodState] = unbound.filter { $0.standIn != nil }
-        let waiting: [StandIn.Workload: [PodState]] = Dictionary(
-            grouping: unbound.filter { $0.standIn == nil }, by: view.workload)
-        let matching: LaunchMatching = LaunchMatching(view, futureNodes: futureNodes) { workload in
-            guard workload.gang == nil else {
-                return view.members(of: workload, waiting: waiting[workload] ?? [], standIns)
-            }
-            return waiting[workload, default: []].filter { [.pending, .awaitingMembers].contains($0.schedulingPhase) }
+    /// - Parameter demand: Returns the pods of a workload that need a node.
+    private init(
+        on known: [NodeName: NodeState], _ view: ClusterView, demand: @escaping (StandIn.Workload) -> [PodState]
+    ) {
+        self.demand = RecordedDemand(demand)
+        let early: EarlyNodes = EarlyNodes(of: view.launches, view.poolView)
+        let launches: [Launch] = view.launches.table.holdingTokens.compactMap { view.launches[$0] }
+            .sorted { ($0.claim.sinceMillis, $0.claim.token) > ($1.claim.sinceMillis, $1.claim.token) }
+        for launch in launches {
+            let unused: [NodeState] = view.unusedNodes(of: launch, early, among: known)
+            if !self.hold(unused, of: launch, view) { self.endedTokens.append(launch.claim.token) }
         }
-        self.init(matching, on: futureNodes, view)
+        self.addStandIns(
+            expectsNodes: view.launches.busy.contains(where: \.isUnderWay) || launches.contains(where: view.awaitsRest),
+            view)
     }
 
-    private init(_ matching: LaunchMatching, on known: [NodeName: NodeState], _ view: ClusterView) {
-        self.endedTokens = matching.endedTokens
-        var unready: Set<StandIn.Workload> = Set(
-            matching.places.filter { $0.isComing || $0.pod.node != nil || $0.pod.standIn != nil }.map(\.workload))
-        // A gang may also count on a coming machine that was not bought for it.
-        if view.launches.busy.contains(where: \.isUnderWay) {
-            unready.formUnion(Set(matching.places.map(\.workload)).filter(matching.lacksPlaces))
+    /// - Returns: Whether the launch holds a node, or may do so later.
+    private mutating func hold(_ unused: [NodeState], of launch: Launch, _ view: ClusterView) -> Bool {
+        let isLate: Bool = view.now >= view.launches.holdDeadline(launch)
+        guard launch.claim.phase != .closing, launch.isUnderWay || !isLate else { return false }
+        var open: ArraySlice<NodeState> = unused[...]
+        let isSpot: Bool = launch.claim.offering.capacityType == .spot
+        for entry in launch.claim.work where entry.freeNode == nil {
+            for _ in 0..<entry.machineCount {
+                guard let node = open.first, self.hold(node, isSpot: isSpot, for: entry) else { break }
+                open.removeFirst()
+            }
+        }
+        var holdsFreeNode: Bool = false
+        // An order may wait in a cloud's queue for days. No free node idles for so long.
+        for entry in launch.claim.work where !isLate {
+            guard let node = entry.freeNode.flatMap({ view.nodes[$0] }), !node.isClosed, !view.isTaken(node.name)
+            else { continue }
+            if self.hold(node, isSpot: false, for: entry) { holdsFreeNode = true }
+        }
+        return launch.isUnderWay || !unused.isEmpty || holdsFreeNode
+    }
+
+    /// - Returns: Whether any of the work has its place there.
+    private mutating func hold(_ node: NodeState, isSpot: Bool, for work: PlannedWork) -> Bool {
+        let earlier: Set<StandIn.Workload> = self.holders[node.name] ?? []
+        for (kind, count) in work.podCounts.sorted(by: { $0.key < $1.key }) where !earlier.contains(kind.workload) {
+            for _ in 0..<count {
+                guard let pod = self.demand.take(kind, for: node, isSpot: isSpot) else { break }
+                self.places.append(Place(pod: pod, workload: kind.workload, node: node.name))
+                self.holders[node.name, default: []].insert(kind.workload)
+            }
+        }
+        return work.podCounts.keys.contains { self.holders[node.name]?.contains($0.workload) == true }
+    }
+
+    /// - Parameter expectsNodes: Whether a gang that lacks places may still get them. Otherwise it keeps no node idle.
+    private mutating func addStandIns(expectsNodes: Bool, _ view: ClusterView) {
+        var unready: Set<StandIn.Workload> = []
+        for place in self.places where place.workload.gang != nil && !unready.contains(place.workload) {
+            if place.pod.node != nil || place.pod.standIn != nil || view.nodes[place.node]?.runs(place.pod) != true
+                || expectsNodes && self.demand.lacksPlaces(for: place.workload)
+            {
+                unready.insert(place.workload)
+            }
         }
         var (numbers, singleCount): ([String: Int], Int) = ([:], 0)
-        for place in matching.places where known[place.node] != nil {
+        for place in self.places {
             let (pod, workload) = (place.pod, place.workload)
             if pod.schedulingPhase == .pending { self.nodes[pod.key] = place.node }
             let mustWait: Bool =
@@ -94,6 +157,36 @@ struct LaunchHolds {
 }
 
 extension ClusterView {
+    /// Whether a gang has got only a part of the launch's machines, and other zones are thought to have more.
+    fileprivate func awaitsRest(_ launch: Launch) -> Bool {
+        launch.maySpanZones && launch.claim.machines.count < launch.claim.count
+            && self.launches.backoff.shortages.leftCounts(atSeconds: self.now.seconds).values.contains { $0 > 0 }
+    }
+
+    /// The launch's nodes on which no work runs. Those that are ready come first, then the order is by name.
+    fileprivate func unusedNodes(
+        of launch: Launch, _ early: EarlyNodes, among known: [NodeName: NodeState]
+    ) -> [NodeState] {
+        let open: [NodeName] = launch.claim.machines.compactMap { machine in
+            guard machine.phase != .leaving, let node = self.cluster.node(of: machine.id) else { return nil }
+            return machine.phase == .expected || !node.isClosed ? node.name : nil
+        }
+        let offering: NodeOffering? = self.offering(of: launch.claim)
+        let hasDevices: Bool = offering?.deviceCount != 0
+        func rank(_ name: NodeName) -> (Int, NodeName) {
+            guard let node = self.nodes[name] else { return (2, name) }
+            return (node.isClosed || offering.map { self.templates.isIncomplete(node, $0) } == true ? 1 : 0, name)
+        }
+        return (open + early.named[launch.claim.token, default: []] + self.missingNodes(of: launch))
+            .filter { name in
+                !self.isTaken(name)
+                    && self.workPods(on: name).allSatisfy {
+                        $0.state.isTerminating || hasDevices && !$0.state.usesDevices
+                    }
+            }
+            .map(rank).sorted(by: <).compactMap { known[$0.1] }
+    }
+
     /// The members that need nodes. Displaced members stand for their successors until all of these wait, because a
     /// Job creates a successor only after a back-off.
     fileprivate func members(of workload: StandIn.Workload, waiting: [PodState], _ standIns: [PodState]) -> [PodState] {

@@ -61,9 +61,8 @@ extension ControlLoop {
     /// signals of all nodes.
     mutating func takeOverCapacity(_ now: Instant) {
         self.launches.takeOver(self.poolView, &self.outbox)
-        // What was late or sold out in a preview is no reason to end work.
-        self.purchasesFirst = PurchasesFirst(excusing: self.configuration.podsThatMayEndWork)
-        for pod in self.newNodeWaits.recall(self.view) { self.kept.noteChange(of: pod) }
+        self.purchaseWaits.takeOver(now)
+        for pod in self.purchaseWaits.recall(self.view) { self.kept.noteChange(of: pod) }
         for node in self.nodes.values.sorted(by: { $0.name < $1.name }) { self.noteNode(node, now) }
     }
 

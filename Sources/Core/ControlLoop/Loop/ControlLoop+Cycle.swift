@@ -14,7 +14,7 @@ extension ControlLoop {
             self.history.sweep(self.configuration, self.configuration.wallTime(at: now))
             self.nextSweep = now + self.configuration.leavingMillis
         }
-        if case let late = self.purchasesFirst.excuseLate(now), !late.isEmpty { self.placer.retry(late) }
+        if case let late = self.purchaseWaits.takeLatePods(now), !late.isEmpty { self.placer.retry(late) }
         // Otherwise the analysis revises the spares. The first cycle must not give them away before that.
         if !self.configuration.worksInBackground || self.cycleCount == 0 {
             self.revisePrecautions()
@@ -74,8 +74,9 @@ extension ControlLoop {
             delayed = self.methods.forGangs.delay(&plan, self.view)
             if !delayed.isEmpty { self.requestAnalysis() }
         }
-        for pod in self.emptyMachines.admitPreemptors(of: &plan) {
-            self.kept.noteChange(of: pod)
+        if case let prices = self.emptyMachines.admitPreemptors(of: &plan), !prices.isEmpty {
+            self.purchaseWaits.raisePrices(to: prices)
+            for pod in prices.keys { self.kept.noteChange(of: pod) }
             self.outbox.requestCycle()
         }
         self.place(plan)

@@ -113,7 +113,7 @@ extension ControlLoop {
             self.methods.forGangs.pause(gang, until: self.now + self.configuration.restMillis, self.now)
         }
         switch reason {
-        case .notStarted(let gang): self.startTimeouts.noteEviction(of: gang, self.now)
+        case .notStarted(let gang): self.startTimeouts.noteEviction(of: pod, in: gang, self.view)
         case .pinnedWithoutRoom:
             if let refusal = self.view.refusalOfCards(of: pod) { self.health.note(refusal, self.now) }
         case .gangIncomplete, .gangMoves, .replaced, .moved:

@@ -25,7 +25,7 @@ extension ControlLoop {
         for pod in listed.values where pod.schedulerVerdict != nil { if self.see(pod, now) { isNews = true } }
         // The first list delivers all existing pods at once, so it does not show which groups got a member recently.
         if !before.hasSynced { self.gathering.forgetAll() }
-        if !before.hasSynced, self.isLeader { _ = self.newNodeWaits.recall(self.view) }
+        if !before.hasSynced, self.isLeader { _ = self.purchaseWaits.recall(self.view) }
         for node in cluster.nodes { self.noteNode(node, now) }
         return isNews
     }
@@ -123,7 +123,7 @@ extension ControlLoop {
         self.decisions.podRemoved(key)
         self.recovery.podRemoved(key)
         self.preemptions.forget(key)
-        self.purchasesFirst.forget(key)
+        self.purchaseWaits.forget(key)
         self.history.inherited[key] = nil
         self.spotAvoidance.forget(key)
         self.cleanups.forget(key)

@@ -22,8 +22,10 @@ extension ControlLoop {
             self.decisions.openBatches(of: pods.map(\.pod), self.gangs, cycle: self.cycleCount, self.now)
         }
         let protected: Set<PodKey> = pods.isEmpty ? [] : self.view.protectedPods(among: pods)
+        let spanning: Set<PodKey> = self.membersSpanningZones(among: pods.map(\.assignment))
         for (pod, assignment) in pods {
             var assignment = self.named(assignment, of: pod)
+            assignment.spansZones = spanning.contains(pod.state.key)
             assignment.followsMove = self.history.succeedsMovedPod(pod.state, self.gangs, self.configuration)
             assignment.needsProtection = protected.contains(pod.state.key)
             self.notePlacement(of: pod.state, on: assignment.node)
@@ -33,6 +35,18 @@ extension ControlLoop {
                 self.decisions.place(pod, by: assignment, &self.outbox, self.now)
             }
         }
+    }
+
+    /// One member of each gang that starts on its new machines in several zones.
+    private func membersSpanningZones(among places: [Assignment]) -> Set<PodKey> {
+        var zones: [PodGroupKey: [String: PodKey]] = [:]
+        for place in places where self.kept.decided.boughtNodes[place.pod] != nil {
+            guard let pod = self.pods[place.pod]?.state, pod.usesDevices, let gang = self.gangs.gang(of: pod),
+                let zone = self.nodes[place.node]?.zone
+            else { continue }
+            zones[gang, default: [:]][zone] = min(pod.key, zones[gang]?[zone] ?? pod.key)
+        }
+        return Set(zones.values.compactMap { $0.count > 1 ? $0.values.min() : nil })
     }
 
     /// Releases the gangs whose nominations have been seen, if they still fit.

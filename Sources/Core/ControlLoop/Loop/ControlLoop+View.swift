@@ -21,14 +21,8 @@ extension ControlLoop: PodLocations {
 
     package func isSpot(_ node: NodeName) -> Bool { self.kept.snapshot.node(node)?.isSpot ?? false }
 
-    /// See `SpotAvoidance.excused`.
-    package var podsAllowedOnSpot: Set<PodKey> { self.spotAvoidance.excused }
-
-    /// See `EmptyMachines.plannedPrices`.
-    package var plannedPrices: [PodKey: Int64] { self.emptyMachines.plannedPrices }
-
     /// See `PlannerConfiguration.podsThatMayEndWork`.
-    package var podsThatMayEndWork: Set<PodKey>? { self.hasPools ? self.purchasesFirst.excused : nil }
+    var podsThatMayEndWork: Set<PodKey>? { self.hasPools ? self.purchaseWaits.podsThatMayEndWork : nil }
 
     /// The planner's configuration for the present cluster.
     var plannerConfiguration: PlannerConfiguration {
@@ -110,6 +104,22 @@ extension ControlLoop {
         guard case .launch(let asked) = action.kind, asked.range != nil, let claim = self.launches[asked.token]?.claim
         else { return action }
         return PoolAction(id: action.id, kind: .launch(claim))
+    }
+
+    /// If Karpenter has begun to drain the record's node: the nodes of the gangs there, with that one. Otherwise none.
+    package func nodesOfGangs(drainedIn record: NoticeRecord) -> Set<NodeName> {
+        guard case .noticed = record.kind, record.source == NodeSignal.drainedByKarpenter, !self.isPaused else {
+            return []
+        }
+        let view: ClusterView = self.view
+        return Set(Set(record.gangs.map(view.gangs.gang(of:))).flatMap(view.boundMembers).compactMap(\.node))
+    }
+
+    /// The settings of a provider that only the launch claims still have. See `LaunchClaim.provider`.
+    package func formerProvider(of pool: String) -> String? {
+        guard self.templates.pool(named: pool) == nil else { return nil }
+        return self.launches.all.map(\.claim).filter { $0.pool == pool && !$0.provider.isEmpty }
+            .max { $0.sinceMillis < $1.sinceMillis }?.provider
     }
 
     /// The launches through Karpenter that may still fail although they have machines.

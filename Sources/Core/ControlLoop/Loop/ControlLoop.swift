@@ -34,18 +34,19 @@ public struct ControlLoop: Sendable {
     var spreadWaits = SpreadWaits()
     var preemptions = Preemptions()
     var victimClaims: VictimClaims = VictimClaims()
-    var purchasesFirst: PurchasesFirst
+    var purchaseWaits: PurchaseWaits = PurchaseWaits()
+    /// Whether the last survey has found something about waiting pods that its plan did not know.
+    var hasNewFindings: Bool = false
     var disruptions: Disruptions = Disruptions()
     var history: WorkHistory = WorkHistory()
     var lostReplicas = LostReplicas()
-    var spotAvoidance: SpotAvoidance
-    var emptyMachines: EmptyMachines
+    var spotAvoidance: SpotAvoidance = SpotAvoidance()
+    var emptyMachines: EmptyMachines = EmptyMachines()
     var holds = Holds()
     var holdRecord: HoldRecord
     var lateMembers = LateMembers()
     var extenderBookings = ExtenderBookings()
     var bookings: Bookings
-    var newNodeWaits: NewNodeWaits = NewNodeWaits()
     var launches: NodeLaunches
     var deadNodes: DeadNodes = DeadNodes()
     var marketRecord: MarketRecord = MarketRecord()
@@ -85,9 +86,6 @@ public struct ControlLoop: Sendable {
         self.health = HealthTracker(configuration)
         self.placer = Placer(configuration: configuration.planner)
         self.decisions = PodDecisions(configuration)
-        self.spotAvoidance = SpotAvoidance(excusing: configuration.podsAllowedOnSpot)
-        self.emptyMachines = EmptyMachines(plannedPrices: configuration.plannedPrices)
-        self.purchasesFirst = PurchasesFirst(excusing: configuration.podsThatMayEndWork)
         self.holdRecord = HoldRecord(configuration)
         self.bookings = Bookings(times: configuration.bookingTimes)
         self.launches = NodeLaunches(configuration)
@@ -284,7 +282,7 @@ public struct ControlLoop: Sendable {
         return ends.compactMap { seconds in
             seconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
         } + self.methods.forGangs.deadlines
-            + [self.newNodeWaits.deadline, self.purchasesFirst.deadline, self.emptyMachines.deadline].compactMap(\.self)
+            + self.purchaseWaits.deadlines + [self.emptyMachines.deadline].compactMap(\.self)
     }
 
     /// When preemptors may choose victims again, and when the next terminating pod reaches `leavingMillis`.

@@ -44,7 +44,7 @@ extension ClusterView {
                 )
             }
         }
-        let early: Set<NodeName> = Set(self.launches.earlyNodes(self.poolView).values.joined())
+        let early: Set<NodeName> = EarlyNodes(of: self.launches, self.poolView).all
         for node in snapshot.nodes where node.creationSeconds > 0 {
             let until = self.startEnd(of: node)
             guard self.now < until, until - self.configuration.joinMillis <= self.now || early.contains(node.name),

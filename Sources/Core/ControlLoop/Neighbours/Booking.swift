@@ -288,7 +288,7 @@ struct Booking: Sendable {
             pod.state.mayPreempt = false
         } else if !self.successors.contains(pod.uid), !self.formerPods.contains(pod.uid) {
             // It neither competes with its own stand-ins, nor causes a second purchase.
-            pod.state.schedulingPhase = .awaitingMembers
+            pod.state.schedulingPhase = .delayed
         }
         return pod
     }

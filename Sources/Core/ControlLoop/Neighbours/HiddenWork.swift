@@ -113,9 +113,53 @@ struct HiddenWork {
         return self.freeNodes(for: load).filter { !view.workPods(on: $0).contains(where: \.state.usesDevices) }
     }
 
+    // MARK: Zones
+
+    /// The members that must share a zone which nothing names. Those with devices come first.
+    func membersWithoutZone(of load: Workload) -> [PodState] {
+        guard load.gang != nil, case let zones = self.zones(of: load) else { return [] }
+        let members: [PodState] = load.pods.filter { zones.sharers[$0.key].map { zones.named[$0] == nil } ?? false }
+        return members.count > 1 ? members.filter(\.usesDevices) + members.filter { !$0.usesDevices } : []
+    }
+
+    /// By zone, the nodes with room for a member.
+    mutating func freeCounts(for load: Workload, excluding unusable: Set<NodeName>) -> [String: Int] {
+        let view: ClusterView = self.view
+        let zones: [String] = self.freeNodes(for: load).subtracting(unusable).compactMap { view.nodes[$0] }
+            .filter { node in load.pods.allSatisfy { $0.constraints.volumes.allow(node) } }.compactMap(\.zone)
+        return Dictionary(zones.map { ($0, 1) }, uniquingKeysWith: +)
+    }
+
+    /// The zone of a node that suits the pod, or else one that the autoscaler names. Nil if the pod may not be allowed there.
+    func likelyZone(for pod: PodState) -> String? {
+        if let zone = self.view.nodes.values.filter({ $0.runs(pod) }).compactMap(\.zone).min() { return zone }
+        let terms: [NodeSelectorTerm] = pod.constraints.requiredNodeAffinity?.terms ?? []
+        guard pod.constraints.volumes == .none,
+            !terms.flatMap(\.labels).contains(where: { $0.key == Placeholder.zoneKey })
+        else { return nil }
+        return self.autoscaler.values(of: Placeholder.zoneKey, for: pod).min()
+    }
+
+    /// The group whose zone each waiting pod must share, and the zones that running members or selectors name.
+    private func zones(of load: Workload) -> (sharers: [PodKey: PodGroupKey], named: [PodGroupKey: String]) {
+        let efaGroup: PodGroupKey? = self.willRequireZone(load) ? load.gang : nil
+        var (sharers, named): ([PodKey: PodGroupKey], [PodGroupKey: String]) = ([:], [:])
+        for pod in load.pods + (load.gang.map(self.view.boundMembers) ?? []) {
+            guard let group = self.zoneGroup(of: pod) ?? (pod.needsEFA ? efaGroup : nil) else { continue }
+            sharers[pod.key] = group
+            named[group] =
+                pod.node.flatMap { self.view.nodes[$0]?.zone } ?? named[group]
+                ?? pod.constraints.nodeSelector[Placeholder.zoneKey]
+        }
+        return (sharers, named)
+    }
+
     // MARK: The placeholders
 
-    mutating func placeholders(for load: Workload, excluding unusable: Set<NodeName>) -> [Placeholder] {
+    /// - Parameter searched: For the members that need a zone and have none.
+    mutating func placeholders(
+        for load: Workload, excluding unusable: Set<NodeName>, in searched: Placeholder.Zone?
+    ) -> [Placeholder] {
         // Some versions of cluster-autoscaler count a nominated pod on its node. So such a member needs no placeholder, and
         // the others must not count on its node.
         let free: Set<NodeName> =
@@ -128,13 +172,8 @@ struct HiddenWork {
                 .flatMap(\.places).filter { free.contains($0.node) }
         let excluded: [NodeName] = Array(unusable.union(reserved.map(\.node)).sorted().prefix(Self.exclusionLimit))
         let settled: Set<PodKey> = Set(reserved.map(\.pod))
-        let efaGroup: PodGroupKey? = self.willRequireZone(load) ? load.gang : nil
-        var zones: [PodGroupKey: String] = [:]
-        for member in load.gang.map(self.view.boundMembers) ?? [] {
-            if let group = self.zoneGroup(of: member) {
-                zones[group] = member.node.flatMap { self.view.nodes[$0]?.zone }
-            }
-        }
+        let (sharers, named) = self.zones(of: load)
+        let scout: PodKey? = self.membersWithoutZone(of: load).first { !settled.contains($0.key) }?.key
         let members: [ObservedPod] = load.pods.filter { !settled.contains($0.key) }.compactMap {
             self.view.pods[$0.key]
         }
@@ -143,13 +182,13 @@ struct HiddenWork {
         let launchers: [ObservedPod] = (load.gang.flatMap { self.launchers[$0] } ?? []).filter {
             !$0.state.usesDevices && self.autoscaler.mayServe($0.state)
         }
-        return (members + launchers).map { observed in
+        return (members + launchers).compactMap { observed in
             let pod: PodState = observed.state
-            let group: PodGroupKey? = self.zoneGroup(of: pod) ?? (pod.needsEFA ? efaGroup : nil)
+            let zone: Placeholder.Zone? = sharers[pod.key].flatMap { named[$0].map(Placeholder.Zone.named) ?? searched }
+            if case .besides? = zone, pod.key != scout { return nil }
             var placeholder: Placeholder = Placeholder(
-                for: pod, uid: observed.uid, of: load.work, excluding: excluded,
-                zoneGroup: group.map { Placeholder.Work(of: pod.key, in: $0) })
-            (placeholder.needsOwnNode, placeholder.zone) = (pod.keepsItsLikeAway, group.flatMap { zones[$0] })
+                for: pod, uid: observed.uid, of: load.work, excluding: excluded, zone: zone)
+            placeholder.needsOwnNode = pod.keepsItsLikeAway
             return placeholder
         }
     }

@@ -17,26 +17,38 @@ package struct Placeholder: Hashable, Sendable {
         }
     }
 
+    /// See `ZoneSearch`.
+    package enum Zone: Hashable, Sendable {
+        case named(String)
+        case besides([String])
+
+        fileprivate var words: [String] {
+            switch self {
+            case .named(let zone): ["in", zone]
+            case .besides(let zones): ["besides"] + zones
+            }
+        }
+    }
+
     package let name: String
     package let work: Work
     package let pod: PodState
     /// Nodes that look free to the autoscaler, but that Berth would not give to the work.
     package let excludedNodes: [NodeName]
-    /// The same for all placeholders that must share a zone.
-    package let zoneGroup: Work?
-    /// That zone, if members already run there.
-    package var zone: String?
+    /// Nil if any zone will do.
+    package let zone: Zone?
     /// Whether similar pods cannot share its node.
     package var needsOwnNode: Bool = false
 
     package static let zoneKey: String = "topology.kubernetes.io/zone"
 
     package init(
-        for pod: PodState, uid: String, of work: Work, excluding nodes: [NodeName] = [], zoneGroup: Work? = nil
+        for pod: PodState, uid: String, of work: Work, excluding nodes: [NodeName] = [], zone: Zone? = nil
     ) {
         // A pod's affinity cannot change, so other rules need another pod.
-        let words: [String] = [work.id, "\(pod.key)", uid, zoneGroup?.id ?? ""] + nodes.map(\.rawValue)
+        let words: [String] =
+            [work.id, "\(pod.key)", uid, zone?.words.joined(separator: " ") ?? ""] + nodes.map(\.rawValue)
         self.name = "berth-placeholder-" + String(FNV1a.hash(words.joined(separator: " ").utf8), radix: 36)
-        (self.pod, self.work, self.excludedNodes, self.zoneGroup) = (pod, work, nodes, zoneGroup)
+        (self.pod, self.work, self.excludedNodes, self.zone) = (pod, work, nodes, zone)
     }
 }

@@ -15,6 +15,8 @@ struct Placeholders: Sendable {
         var giveUpTime: Instant?
         /// The empty nodes. One that the autoscaler has removed still counts, or it could be bought and removed without end.
         var keptNodes: Set<NodeName> = []
+        /// Nil unless the gang needs one zone, and nothing says which.
+        var zones: ZoneSearch?
     }
 
     /// Lasts while its work waits.
@@ -49,6 +51,7 @@ struct Placeholders: Sendable {
     var deadlines: [Instant] {
         Array(self.givenUp.values)
             + (self.records?.values.map { $0.request?.giveUpTime ?? $0.request?.turnEnd ?? $0.pauseEnd } ?? [])
+            + (self.records?.values.compactMap(\.request?.zones?.end) ?? [])
     }
 
     func wants(_ work: Placeholder.Work) -> Bool { self.records?[work]?.request != nil }
@@ -114,7 +117,12 @@ struct Placeholders: Sendable {
         for load: HiddenWork.Workload, _ record: inout Record, _ hidden: inout HiddenWork, _ view: ClusterView
     ) -> PlaceholderStatus? {
         var request: Request = record.request ?? Request(excludedNodes: hidden.excludedNodes(for: load))
-        let kept: Set<NodeName> = hidden.emptyNodes(for: load).subtracting(request.excludedNodes)
+        guard Self.chooseZone(for: load, &request, &hidden, view) else {
+            return self.giveUp([], of: load, &record, view)
+        }
+        let kept: Set<NodeName> = hidden.emptyNodes(for: load).subtracting(request.excludedNodes).filter { node in
+            request.zones.map { $0.zone != nil && $0.zone == view.nodes[node]?.zone } ?? true
+        }
         if let end = kept.compactMap({ self.givenUp[$0] }).max() { return Self.givenUp(until: end, view) }
         let late: Instant = view.now + view.configuration.joinMillis
         request.keptNodes = kept.union(request.keptNodes.filter { view.nodes[$0] == nil })
@@ -122,11 +130,39 @@ struct Placeholders: Sendable {
         request.turnEnd = view.templates.pools.isEmpty ? nil : request.turnEnd ?? late
         record.failingSince = nil
         if view.now < request.giveUpTime ?? request.turnEnd ?? .max {
-            request.placeholders = hidden.placeholders(for: load, excluding: request.excludedNodes)
+            request.placeholders = hidden.placeholders(
+                for: load, excluding: request.excludedNodes, in: request.zones?.rule)
             record.request = request
             return .asked
         }
-        guard request.giveUpTime != nil else { return nil }
+        return request.giveUpTime == nil ? nil : self.giveUp(kept, of: load, &record, view)
+    }
+
+    /// - Returns: False if nodes have come in vain, and no zone is left.
+    private static func chooseZone(
+        for load: HiddenWork.Workload, _ request: inout Request, _ hidden: inout HiddenWork, _ view: ClusterView
+    ) -> Bool {
+        guard case let members = hidden.membersWithoutZone(of: load), let first = members.first else {
+            request.zones = nil
+            return true
+        }
+        let counts: [String: Int] = hidden.freeCounts(for: load, excluding: request.excludedNodes)
+        let before: String? = request.zones?.zone
+        var search: ZoneSearch =
+            request.zones ?? ZoneSearch(freeCounts: counts, guess: hidden.likelyZone(for: first), view)
+        if !search.review(freeCounts: counts, memberCount: members.count, view) {
+            guard !search.hasLeftNodes else { return false }
+            // Asking has cost nothing so far.
+            search = ZoneSearch(freeCounts: counts, guess: hidden.likelyZone(for: first), view)
+        }
+        if search.zone != before { (request.keptNodes, request.giveUpTime) = ([], nil) }
+        request.zones = search
+        return true
+    }
+
+    private mutating func giveUp(
+        _ kept: Set<NodeName>, of load: HiddenWork.Workload, _ record: inout Record, _ view: ClusterView
+    ) -> PlaceholderStatus {
         for node in kept { self.givenUp[node] = view.now + Self.pausesMillis[0] }
         let pause: Int64 = Self.pausesMillis[min(record.failureCount, Self.pausesMillis.count - 1)]
         let isUseless: Bool = record.failureCount > 0 && kept.count >= load.pods.count(where: \.usesDevices)

@@ -68,8 +68,6 @@ struct DecidedFacts {
     var endSecondsByMachine: [MachineID: Int64] = [:]
     var spotMachines: Set<MachineID> = []
     var nodesBeyondMonthlyLimit: Set<NodeName> = []
-    /// Leaf groups (groups without subgroups) whose member pods may still be being created.
-    var gatheringGroups: Set<PodGroupKey> = []
     /// Nodes that are being scaled down or are interrupted. They get no new pods, even before the watch shows their
     /// taint.
     var closedNodes: Set<NodeName> = []
@@ -79,7 +77,7 @@ struct DecidedFacts {
     var lostReplicas: [PodKey: Replica.Loss] = [:]
     /// See `LaunchHolds.nodes`.
     var boughtNodes: [PodKey: NodeName] = [:]
-    /// See `EmptyMachines.avoided`.
+    /// See `EmptyMachines.avoided`. A restarted gang also avoids drifted nodes while its new ones are coming.
     var avoidedNodes: [PodKey: [NodeName]] = [:]
     var probation = Probation()
     var drains: DrainRule = DrainRule()
@@ -88,8 +86,5 @@ struct DecidedFacts {
     /// See `IdleHolders.pods`.
     var idlePods: Set<PodKey> = []
     var bookings = ConfirmedBookings()
-    /// See `SpreadWaits`.
-    var delayedPods: Set<PodKey> = []
-    /// The groups of the gangs that wait after a start timeout.
-    var pausedGroups: Set<PodGroupKey> = []
+    var waits: [PodKey: Wait] = [:]
 }

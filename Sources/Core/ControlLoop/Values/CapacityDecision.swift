@@ -26,18 +26,6 @@ struct CapacityDecision: Sendable {
     /// Why the verifier rejected a trial, which is a bug in Berth. The survey ended there.
     var violations: [Violation] = []
 
-    /// The plan with the reasons of `aboveGuarantee`. More nodes would not help these pods.
-    func explaining(_ plan: Plan) -> Plan {
-        guard !self.aboveGuarantee.isEmpty else { return plan }
-        let refused: [PodKey: PendingPod] = Dictionary(self.aboveGuarantee.map { ($0.pod, $0) }) { $1 }
-        var plan: Plan = plan
-        plan.pending = plan.pending.map { $0.reason.isForLackOfNodes ? refused[$0.pod] ?? $0 : $0 }
-        for (index, entry) in plan.queue.enumerated() where entry.start == .unknown(.doesNotFit) {
-            if entry.pods.contains(where: refused.keys.contains) { plan.queue[index].start = .unknown(.awaitsOwnShare) }
-        }
-        return plan
-    }
-
     /// Corrects the report of a purchase that was reduced to `bought`, or dropped.
     mutating func correct(_ planned: Purchase, to bought: Purchase?) {
         for pod in Set(planned.pods).subtracting(bought?.pods ?? []) { self.newNodes[pod] = nil }

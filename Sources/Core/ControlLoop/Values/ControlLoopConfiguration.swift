@@ -109,12 +109,6 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     package var foreignPods: Set<PodKey>?
     /// Those of them whose kube-scheduler asks the extender.
     package var extenderPods: Set<PodKey> = []
-    /// What an earlier pass of `berth plan` has found. See `ControlLoop.podsAllowedOnSpot`.
-    package var podsAllowedOnSpot: Set<PodKey> = []
-    /// The same for `EmptyMachines.plannedPrices`.
-    package var plannedPrices: [PodKey: Int64] = [:]
-    /// The same for `PurchasesFirst.excused`.
-    package var podsThatMayEndWork: Set<PodKey> = []
 
     /// How often the month's spending is recorded, if the pools have a limit for it. Nil if the caller stores no record.
     package var spendingIntervalMillis: Int64?

@@ -21,7 +21,7 @@ public enum EvictionReason: Hashable, Sendable {
     case gangMoves(PodGroupKey, from: NodeName)
     /// The pod fits on another node, and this waiting gang or single pod can start once it is there.
     case moved(for: PodGroupKey)
-    /// The pod's gang has not started within `health.startTimeoutSeconds`. The whole gang queues again.
+    /// The pod's gang has not started in time. See `StartTimeouts`. The whole gang queues again.
     case notStarted(PodGroupKey)
     /// The pod, or another member of its gang, borrowed reserved capacity and its loan has ended. The
     /// value is the first pod for which the capacity is reserved.
@@ -46,7 +46,10 @@ extension EvictionReason {
     }
 
     func suspendsJob(of pod: PodState) -> Bool {
-        if case .aboveGuarantee = self { pod.isSuspendedForTakeBack } else { false }
+        switch self {
+        case .aboveGuarantee, .notStarted: pod.isSuspendedToStop
+        default: false
+        }
     }
 
     var isOfStuckPod: Bool {

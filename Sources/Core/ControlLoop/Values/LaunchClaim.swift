@@ -79,6 +79,8 @@ public struct LaunchClaim: Hashable, Sendable {
     /// A digest of the pool's node template at the launch; empty in claims written by versions of Berth without this
     /// field.
     public var template = ""
+    /// The settings of the pool's provider, as text. They let Berth delete the machines of a pool that is renamed or removed.
+    package var provider: String = ""
     /// Taints that the nodes kept after they had started. The pool's next nodes will have them, too.
     public var taints: [Taint] = []
     /// Whether the machines must have EFA interfaces, which some providers attach only on request.
@@ -152,6 +154,7 @@ public struct LaunchClaim: Hashable, Sendable {
             )
         }
         if merged.taints.isEmpty { merged.taints = other.taints }
+        if merged.provider.isEmpty { merged.provider = other.provider }
         if merged.work.isEmpty { merged.work = other.work }
         for machine in other.machines where !gone.contains(machine.id) {
             let known = self.machines.first { $0.id == machine.id }?.phase ?? machine.phase

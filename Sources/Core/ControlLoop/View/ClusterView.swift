@@ -158,7 +158,7 @@ final class ClusterView: PodLocations, Sendable {
     /// now.
     var countedPools: [NodePool] {
         var pools = self.launches.countedPools(self.poolView)
-        for (id, count) in self.launches.backoff.lackingCounts(atSeconds: self.now.seconds) {
+        for (id, count) in self.launches.backoff.shortages.lackingCounts(atSeconds: self.now.seconds) {
             guard let pool = pools.firstIndex(where: { $0.name == id.pool }),
                 let index = pools[pool].offerings.firstIndex(where: { $0.key == id.key })
             else { continue }

@@ -146,6 +146,11 @@ extension PlanningCycle {
             }
             for position in open { waiting[position].obstacle = obstacle }
         }
+        for position in open {
+            if case .ownShare? = pods[waiting[position].unit.pods[0]].wait {
+                waiting[position].obstacle = .awaitsOwnShare
+            }
+        }
     }
 
     /// The spares of gangs that never end. Lowest priority first.

@@ -59,6 +59,7 @@ package struct Trial: Sendable {
             if self.pods[index].standIn?.cause == .newNodes { standIns.append(index) }
             guard let place = places[self.pods[index].key] else { continue }
             (self.pods[index].schedulingPhase, self.pods[index].boughtNode) = (.bound(place.node), nil)
+            self.pods[index].stopCost.startTerms = place.startTerms
             self.pods[index].holdDevices(of: place)
             if let rank = place.rank { self.pods[index].rank = rank }
             if let group = self.pods[index].group { groups.insert(group) }

@@ -54,6 +54,16 @@ package struct Stall: Hashable, Sendable {
         }
     }
 
+    /// Whether the kubelet has tried to get the pod's image, and failed.
+    package var isFailedPull: Bool {
+        guard case .cannotStart(let reason) = self.cause, !self.hasRun else { return false }
+        return Self.pullFailures.contains(reason)
+    }
+
+    private static let pullFailures: Set<String> = [
+        "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "RegistryUnavailable", "SignatureValidationFailed",
+    ]
+
     /// Whether the kubelet has admitted the pod, but its work has yet to begin.
     package var isBeforeStart: Bool {
         switch self.cause {

@@ -76,7 +76,7 @@ extension PodState {
         // No Kubernetes name has a parenthesis, so the name is unique.
         let name = standIn.workload.name
         pod.key = PodKey(namespace: self.key.namespace, name: "\(name)(\(standIn.cause.rawValue) \(number))")
-        (pod.standIn, pod.schedulingPhase, pod.nominatedNode) = (standIn, .awaitingMembers, node)
+        (pod.standIn, pod.schedulingPhase, pod.nominatedNode) = (standIn, .delayed, node)
         (pod.priority, pod.mayPreempt, pod.runTime.isService) = (self.priority, self.mayPreempt, true)
         pod.cardThousandths = self.cardThousandths
         if let label = policy.ownerLabel { pod.labels[label] = self.labels[label] }

@@ -11,7 +11,7 @@ extension PodState {
         if self.refusesDisruption { return .doNotDisrupt }
         if cost.ownCause.hasNoSuccessor { return .noSuccessor }
         let shared: StopCost.Cause? =
-            cost.sharedCause == .noRetries && self.isSuspendedForTakeBack ? nil : cost.sharedCause
+            cost.sharedCause == .noRetries && self.isSuspendedToStop ? nil : cost.sharedCause
         if (shared ?? cost.ownCause).kind == .ends { return .endsWork }
         return cost.hasJobDeadline ? .deadline : nil
     }
@@ -44,12 +44,12 @@ extension PodState {
 
     private var hasSpentRetries: Bool { self.jobRetries?.spentCount ?? 0 > 0 }
 
-    /// Whether a take-back suspends the pod's Job and evicts nothing, which uses no retry.
-    package var isSuspendedForTakeBack: Bool {
+    /// Whether a take-back or a failed start suspends the pod's Job and evicts nothing, which uses no retry.
+    package var isSuspendedToStop: Bool {
         self.stopCost.suspension == .ofOnePod || self.stopCost.suspension == .ofGang && self.group != nil
     }
 
-    var needsRetriesForTakeBack: Bool { !self.stopCost.hasConsent && !self.isSuspendedForTakeBack }
+    var needsRetriesForTakeBack: Bool { !self.stopCost.hasConsent && !self.isSuspendedToStop }
 
     /// Whether a take-back must spare the pod, because its Job would not survive the eviction of so many pods.
     ///

@@ -38,6 +38,8 @@ package enum EvictionCause: CaseIterable, Sendable {
     case move
     /// A gang or a released pod holds capacity and cannot run.
     case restart
+    /// A gang holds its nodes and has not started. A Job that can be suspended loses nothing by that.
+    case failedStart
     /// A released pod has not run, and its node is gone.
     case lostPin
     /// A gang can never be complete.
@@ -56,7 +58,7 @@ package enum EvictionCause: CaseIterable, Sendable {
         case .guarantee:
             [.doNotDisrupt, .notPreemptible, .minimumRun, .noSuccessor, .endsWork, .deadline, .retries, .budget]
         case .move: Protection.allCases
-        case .restart: [.noSuccessor, .endsWork, .retries, .budget]
+        case .restart, .failedStart: [.noSuccessor, .endsWork, .retries, .budget]
         case .lostPin: [.noSuccessor, .retries]
         case .brokenGang: [.budget]
         case .advice: [.doNotDisrupt, .notPreemptible, .minimumRun, .retries, .budget]
@@ -68,11 +70,13 @@ package enum EvictionCause: CaseIterable, Sendable {
 
     /// Whether the pod's stop must leave its Job enough retries.
     package func countsRetries(of pod: PodState) -> Bool {
-        self.respects.contains(.retries) && (self != .guarantee || pod.keepsRetriesInTakeBack)
+        guard self != .guarantee else { return pod.keepsRetriesInTakeBack }
+        return self.applying(to: pod).respects.contains(.retries)
     }
 
     func applying(to pod: PodState) -> EvictionCause {
-        self == .guarantee && pod.stopCost.hasConsent ? .preemption : self
+        if self == .failedStart, pod.isSuspendedToStop { return .brokenGang }
+        return self == .guarantee && pod.stopCost.hasConsent ? .preemption : self
     }
 
     /// The first protection that holds whichever other pods are evicted. `EvictionLedger` counts the rest.

@@ -17,6 +17,7 @@ extension PoolSettings: ObjectReadable {
         // An unreadable limit must not allow unlimited purchases.
         let most = fields.integer("maxNodes", in: 0...1_000_000)
         self.maxNodes = Int(clamping: most ?? (fields.has("maxNodes") ? 0 : 1000))
+        self.statesMaxNodes = fields.has("maxNodes")
         if self.minNodes > self.maxNodes { fields.report("minNodes", expected: "at most maxNodes, \(self.maxNodes)") }
         self.priority = Int(clamping: fields.integer("priority", in: Self.priorities) ?? 0)
         self.warmNodes = Int(clamping: fields.integer("warmNodes", in: 0...1_000_000) ?? 0)

@@ -56,6 +56,7 @@ public struct NodePoolBuilder: Sendable {
             pool.disruptionBudgets = settings.disruptionBudgets
             pool.replacesLostMachines = settings.provider?.replacesLostMachines ?? false
             Self.describeProvider(of: settings, in: &pool)
+            pool.providerText = self.configuration.providerText(of: settings)
             pool.mayHaveOtherZones =
                 self.configuration.findsPools && pool.usesNodeClaims && pool.isBesideAutoscaler
             pool.consolidateAfterSeconds = settings.consolidateAfterSeconds

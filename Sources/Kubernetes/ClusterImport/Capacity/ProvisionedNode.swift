@@ -27,7 +27,7 @@ public struct ProvisionedNode: Hashable, Sendable {
                 && pool.zones.contains(value("topology.kubernetes.io/zone") ?? "")
                 && setting.nodeSelector.allSatisfy { value($0.key) == $0.value }
             guard value("berth.dev/pool") == pool.name || isOfGroup else { continue }
-            self.request = value("berth.dev/launch")
+            self.request = value(NodePool.launchLabel)
             self.provisioningClass = setting.provisioningClass
             self.resizeRequest = value(Self.label)
             return

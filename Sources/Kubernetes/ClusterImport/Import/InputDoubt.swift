@@ -48,7 +48,6 @@ public struct InputDoubt: Hashable, Sendable {
         /// Nodes are bought from pools that Berth derived from the cluster's objects.
         case foundPools = "FoundPools"
         /// Nodes would be bought without any limit in dollars.
-        case noSpendLimit = "NoSpendLimit"
         /// A limit in dollars is checked against estimated prices.
         case estimatedPrices = "EstimatedPrices"
         /// A pool allows spot, but some of its machine types have no spot price.

@@ -11,7 +11,7 @@ extension InterruptedNodes {
         let names = self.recommended.union(self.notices.keys).union(pausing.keys)
         guard !names.isEmpty else { return [] }
         // For each gang and affected node, the latest creation time of members to notify. Members created after the
-        // notice need no checkpoint once the gang has left the node.
+        // notice need no checkpoint once the gang is leaving the node, or the time of the mark is over.
         var gangs: [PodGroupKey: [NodeName: Int64]] = [:]
         for (name, notice) in self.notices {
             for group in notice.groups {
@@ -20,7 +20,7 @@ extension InterruptedNodes {
             }
         }
         let affected = names.flatMap(view.pods(on:))
-        for pod in affected {
+        for pod in affected where !view.isLeaving(pod) {
             guard let name = view.place(of: pod), let gang = view.gangs.gang(of: pod.state) else { continue }
             gangs[gang, default: [:]][name] = .max
         }
@@ -52,7 +52,7 @@ extension InterruptedNodes {
         where pod.state.node != nil && !pod.state.isTerminating && !pod.state.isDaemonOrStaticPod {
             guard pod.standInOwner == nil else { continue }
             let ofGang = view.gangs.gang(of: pod.state).flatMap { marks[$0] }?.first {
-                pod.state.creationSeconds <= $0.until
+                pod.state.creationSeconds <= min($0.until, $0.mark.comesBack ? .max : ($0.mark.byMillis ?? .max) / 1000)
             }?.mark
             let own = pod.state.node.flatMap { names.contains($0) ? mark($0, evicting: [pod]) : nil }
             if let first = [ofGang, own].compactMap(\.self).min(by: isEarlier) {

@@ -33,8 +33,8 @@ extension WaitingWork {
     private static func relevantReach(for pod: PodState, neverFits: Bool) -> ChangeReach {
         switch pod.schedulingPhase {
         // Berth holds these back, and other pods or groups can end that.
-        case .awaitingMembers where pod.standIn == nil, .invalid: return .nodesWithoutDevices
-        case .pending, .awaitingMembers:
+        case .delayed where pod.standIn == nil, .invalid: return .nodesWithoutDevices
+        case .pending, .delayed:
             if pod.looksAtOtherPods { return .nodesWithoutDevices }
             if neverFits { return .waitingWork }
             return pod.usesDevices ? .allNodes : .nodesWithoutDevices

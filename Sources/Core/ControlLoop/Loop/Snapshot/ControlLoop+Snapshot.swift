@@ -18,16 +18,20 @@ extension ControlLoop {
             self.kept.noteChange(of: pod)
         }
         if self.hasPools, !self.isPaused {
-            self.emptyMachines.review(since: self.kept, decided, offSpot: self.spotAvoidance.pods, view)
-            decided.avoidedNodes = self.emptyMachines.avoided
-            decided.pods.formUnion(decided.avoidedNodes.keys)
+            self.emptyMachines.review(
+                since: self.kept, decided, offSpot: self.spotAvoidance.pods, self.purchaseWaits, view)
+            for (pod, nodes) in self.emptyMachines.avoided {
+                decided.avoidedNodes[pod, default: []] += nodes
+                decided.waits[pod] = decided.waits[pod] ?? nodes.first.map(Wait.cheaperMachine)
+            }
         } else {
             self.emptyMachines.rest()
         }
+        decided.pods.formUnion(Array(decided.avoidedNodes.keys) + decided.waits.keys)
         let planned: PlannedCluster = PlannedCluster(
             view: view, decided: decided, unsettledGroups: self.kept.unsettledGroups,
             topologyWaits: self.topologyWaits, spotAvoidance: self.spotAvoidance, spentMonth: self.spentMonth,
-            newNodeWaits: self.newNodeWaits, rooms: self.disruptions.rooms,
+            purchaseWaits: self.purchaseWaits, rooms: self.disruptions.rooms,
             preemptions: self.preemptions)
         return self.kept.update(to: planned)
     }
@@ -37,7 +41,7 @@ extension ControlLoop {
         for pod in self.decisions.takeChangedPods() { self.kept.noteChange(of: pod) }
         self.kept.noteIndirectChanges(in: self.cluster, self.decisions, self.configuration, now)
         if self.hasPools || !self.spotAvoidance.isEmpty {
-            for pod in self.spotAvoidance.review(self.kept.changedPods, self.view) {
+            for pod in self.spotAvoidance.review(self.kept.changedPods, self.purchaseWaits, self.view) {
                 self.kept.noteChange(of: pod)
             }
         }
@@ -49,19 +53,14 @@ extension ControlLoop {
         facts.endSecondsByMachine = self.launches.table.endSecondsByMachine
         facts.spotMachines = self.launches.table.spotMachines
         facts.nodesBeyondMonthlyLimit = view.nodesBeyondMonthlyLimit
-        let gathering = self.gathering.review(view)
-        facts.gatheringGroups = gathering
+        facts.waits = self.waits(view)
         facts.pods = self.pinned.podsToCompare(now).union(self.decisions.refusals.keys).union(self.preemptions.pods)
         facts.nominations = self.holds.nominations.nodes
         facts.pods.formUnion(self.disruptions.rooms.flatMap(\.members))
-        for group in gathering { facts.pods.formUnion(self.cluster.members(of: group).map(\.state.key)) }
         facts.closedNodes = view.closedNodes()
         self.extenderBookings.review(closed: facts.closedNodes, view)
         facts.bookings = self.extenderBookings.confirmed
         facts.pods.formUnion(facts.bookings.byPod.keys)
-        facts.delayedPods = self.spreadWaits.review(view)
-        if !self.cluster.launchers.isEmpty { facts.delayedPods.formUnion(view.waitingLaunchers) }
-        facts.pods.formUnion(facts.delayedPods)
         facts.lostReplicas = self.lostReplicas.review(view)
         facts.pods.formUnion(facts.lostReplicas.keys)
         self.holds.review(view, isLeader: self.isLeader)
@@ -75,23 +74,34 @@ extension ControlLoop {
         }
         facts.hiddenNominees = self.holds.nominations.hiddenPods
         facts.pods.formUnion(facts.restartedGangs.keys.flatMap(view.stayingMembers).map(\.state.key))
+        facts.avoidedNodes = view.driftedNodes(avoidedBy: facts.restartedGangs.keys)
         facts.drains = DrainRule(view)
         if facts.drains.isActive { facts.standIns = facts.standIns.mapValues(facts.drains.admitting) }
         facts.probation = self.precautions.probation
         facts.probation.isActive = self.health.hasProbation
         facts.pausedControllers = self.pausedControllers
         facts.idlePods = self.precautions.idleHolders.pods
-        facts.pausedGroups = Set(self.startTimeouts.pauses(at: now).keys.flatMap(self.gangs.groups(of:)).map(\.key))
-        for group in facts.pausedGroups { facts.pods.formUnion(self.cluster.members(of: group).map(\.state.key)) }
         return facts
     }
 
+    /// A pod has one wait. Those that keep it from all nodes come last, and replace the others.
+    private mutating func waits(_ view: ClusterView) -> [PodKey: Wait] {
+        var waits: [PodKey: Wait] = self.purchaseWaits.surveyed
+        for pod in self.spreadWaits.review(view) { waits[pod] = .otherNewNodes }
+        if !self.cluster.launchers.isEmpty {
+            for pod in view.waitingLaunchers { waits[pod] = .workers }
+        }
+        waits.merge(self.startTimeouts.waits(view)) { $1 }
+        for pod in self.gathering.review(view).flatMap(self.cluster.members) { waits[pod.state.key] = .members }
+        return waits
+    }
+
     private mutating func addLaunchHolds(to facts: inout DecidedFacts, _ view: ClusterView) {
-        let (offSpot, delayed) = (self.spotAvoidance.pods, facts.delayedPods)
+        let (offSpot, waits) = (self.spotAvoidance.pods, facts.waits)
         let held: LaunchHolds = LaunchHolds(view, besides: Array(facts.standIns.values)) { state in
             var pod: PodState = state
             if offSpot.contains(pod.key) { pod.constraints.avoidsSpot = true }
-            if delayed.contains(pod.key), pod.node == nil { pod.schedulingPhase = .awaitingMembers }
+            if let wait = waits[pod.key] { pod.begin(wait) }
             return pod
         }
         self.holds.nominations.hideEarlier(

@@ -12,7 +12,7 @@ struct PlannedCluster {
     let topologyWaits: TopologyWaits
     let spotAvoidance: SpotAvoidance
     let spentMonth: SpentMonth
-    let newNodeWaits: NewNodeWaits
+    let purchaseWaits: PurchaseWaits
     let rooms: [Disruption.Room]
     let preemptions: Preemptions
 
@@ -54,15 +54,7 @@ struct PlannedCluster {
         if state.node == nil, let booking = self.decided.bookings.byPod[state.key], booking.uid == pod.uid {
             booking.place(&state)
         }
-        if state.schedulingPhase == .pending, let group = state.group, self.decided.gatheringGroups.contains(group) {
-            state.schedulingPhase = .awaitingMembers
-        }
-        if state.schedulingPhase == .pending, let group = state.group, self.decided.pausedGroups.contains(group) {
-            state.schedulingPhase = .invalid("its gang waits after a start timeout")
-        }
-        if state.schedulingPhase == .pending, self.decided.delayedPods.contains(state.key) {
-            state.schedulingPhase = .awaitingMembers
-        }
+        if let wait = self.decided.waits[state.key] { state.begin(wait) }
         if state.node != nil, self.decided.idlePods.contains(state.key) { state.markIdle() }
         // The members of a group that does not exist are not among the `DecidedFacts.pods`.
         if state.node == nil, !self.decided.restartedGangs.isEmpty,
@@ -105,13 +97,12 @@ struct PlannedCluster {
         } else if let assignment = self.view.decisions.assignment(of: state.key) {
             state.schedulingPhase = .bound(assignment.node)
             state.holdDevices(of: assignment)
+            state.stopCost.startTerms = assignment.startTerms
             if let until = assignment.borrowedUntilSeconds { state.runTime.borrowedUntilSeconds = until }
             state.knownDevices.removeAll(where: \.isAssumed)
             if !state.claimedDevices.isEmpty { state.claimedDevices = self.view.claimedDevices(of: assignment) }
-        } else if let refusal = self.view.decisions.refusals[state.key], refusal.untilMillis > self.view.now,
-            state.schedulingPhase == .pending
-        {
-            state.markInvalid(refusal.message, cause: .refusedCall)
+        } else if let refusal = self.view.decisions.refusals[state.key], refusal.untilMillis > self.view.now {
+            state.begin(.refusedCall(refusal.message))
         }
         return state
     }
@@ -136,7 +127,7 @@ struct PlannedCluster {
             state.nominatedNode = nil
         }
         if let node = self.decided.nominations[state.key] { state.nominatedNode = node }
-        if self.newNodeWaits.contains(state.key) { state.queueStanding = .awaitsNewNode }
+        if self.purchaseWaits.podsAwaitingNodes.contains(state.key) { state.queueStanding = .awaitsNewNode }
         if let room = self.rooms.first(where: { self.view.now < $0.end && $0.members.contains(pod.state.key) }) {
             (state.queueStanding, state.nominatedNode) = (.awaitsMoves, room.nodes[state.key])
         }

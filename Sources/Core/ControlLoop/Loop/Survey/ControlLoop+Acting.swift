@@ -6,38 +6,18 @@ extension ControlLoop {
     /// Carries out what still holds of the analysis, and publishes it.
     mutating func publish(_ analysis: Analysis, _ now: Instant) {
         let planned: PurchasePlan = analysis.survey?.decision.purchases ?? PurchasePlan()
-        let admitted: Set<PodKey> = self.emptyMachines.note(
-            planned.purchases, unserved: self.launches.certainlyUnserved(planned.unserved))
+        let prices: [PodKey: Int64] = self.emptyMachines.raisedPrices(
+            Supply.all(planned.purchases, unserved: self.launches.certainlyUnserved(planned.unserved)))
         let capacity: CapacityDecision =
-            analysis.survey.map { self.act(on: $0, besides: admitted, now) } ?? CapacityDecision()
+            analysis.survey.map { self.act(on: $0, besides: Set(prices.keys), now) } ?? CapacityDecision()
         if !self.hasOpenPurchase(planned, carriedOut: capacity) {
             self.analysisPace.noteDecidedPurchases(asOf: analysis.time)
         }
-        let restarted: [PodGroupKey: Int64] = self.kept.decided.restartedGangs
         let view: ClusterView = self.view
-        self.spreadWaits.note(capacity.tokens, view)
-        let changed: Set<PodKey> = self.newNodeWaits.note(
-            capacity, resuming: Set(self.partialGangs.holds.keys).union(restarted.keys), isPreview: !self.isLeader, view
-        )
-        let unserved: [UnservedPod] = self.launches.certainlyUnserved(capacity.purchases?.unserved ?? [])
-        let excused: [PodKey] = self.spotAvoidance.excuse(unserved, among: analysis.outcome.plan.pending)
-        for pod in changed.union(admitted).union(excused) {
-            self.kept.noteChange(of: pod)
-            self.outbox.requestCycle()
-        }
-        if case let due = self.purchasesFirst.excuse(analysis.outcome.plan.deferredPreemptors, unserved: unserved, view),
-            !due.isEmpty
-        {
-            self.placer.retry(due)
-            self.outbox.requestCycle()
-        }
-        let plan: Plan = view.correctingReasons(
-            self.emptyMachines.explaining(capacity.explaining(analysis.outcome.plan)),
-            pauses: self.startTimeouts.pauses(at: now),
-            restarted: restarted,
-            partialGangs: self.partialGangs)
+        self.noteWaits(after: capacity, raising: prices, analysis.outcome.plan, view)
         self.published = analysis.published(
-            self.recovery.addingStuckPods(plan, analysis.snapshot, view), cycle: self.cycleCount, capacity,
+            self.recovery.addingStuckPods(analysis.outcome.plan, analysis.snapshot, view), cycle: self.cycleCount,
+            capacity,
             moves: self.disruptions.rooms.map(\.move), view)
         if exchange(&self.holds.spares, with: analysis.spares) != analysis.spares { self.outbox.requestCycle() }
         let hasProbation: Bool = self.health.hasProbation
@@ -103,6 +83,7 @@ extension ControlLoop {
             let work: [PlannedWork] = self.view.plannedWork(of: purchase)
             self.launches.buy(
                 purchase.nodeCount, purchase.offering, of: purchase.pool, for: purchase.group, minCount: minCount,
+                maySpanZones: purchase.group.map(self.view.maySpanZones) ?? false,
                 needsEFA: purchase.pods.contains { self.pods[$0]?.state.needsEFA ?? false }, labels: purchase.labels,
                 work: work, range: purchase.range,
                 self.poolView)

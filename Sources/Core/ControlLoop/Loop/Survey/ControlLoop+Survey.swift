@@ -115,7 +115,7 @@ private struct Draft {
         }
         guard self.loop.managesNodes else {
             self.loop.recovery.noteGangsOnTheirWay(in: nil, self.view)
-            return CapacityDecision()
+            return CapacityDecision(isHiddenByNode: self.view.keepingFromKarpenter([]))
         }
 
         // 2. Decide what happens to interrupted gangs, and look ahead.
@@ -135,13 +135,15 @@ private struct Draft {
         // A successor can reserve nothing while the old pod holds what it needs, such as a shared claim.
         let promised = self.loop.holds.spares.nodes.union(plan.reservations.flatMap(\.nodes))
             .union(self.loop.holds.destinations)
+        let awaited: Set<NodeName> = Set(self.loop.holds.destinations).union(
+            plan.reservations.filter { $0.cause == .newNodes }.flatMap(\.nodes))
         let idle = IdleNodes(snapshot, wanted: outlook.usedNodes.union(placed).union(promised))
         self.add(idle.keepNeeded(self.view))
         let fallbacks: Set<NodeName> = self.loop.emptyMachines.fallbacks(outlook, self.view)
         self.add(fallbacks.sorted().filter { self.loop.scaleDowns[$0] != nil }.map(Proposal.keep))
         guard !self.loop.isPaused else {
             var decision = outlook.decision(nil, self.view)
-            decision.isHiddenByNode = self.view.hidingFromKarpenter(held: promised, outlook)
+            decision.isHiddenByNode = self.view.hidingFromKarpenter(held: promised, awaited: awaited, outlook)
             return decision
         }
         self.add(LeavingWork.scaleDowns(self.view))
@@ -174,6 +176,7 @@ private struct Draft {
         self.add(ExpiryTurns.survey(outlook.placesOnReadyNodes(self.view), self.view))
         let moves: [Move] = try leaving.moves(outlook.prospects(self.view), plan, snapshot, self.view)
         self.add(moves.map(Proposal.move))
+        self.add(outlook.servedGangs(self.view).map(Proposal.moveGang))
         let reserved = outlook.nodesForRunningPods(self.view).union(promised).union(
             moves.flatMap(\.places).map(\.node))
         let isBuying = purchases?.purchases.isEmpty == false
@@ -187,7 +190,7 @@ private struct Draft {
         decision.podsWithoutDestination = leaving.drained.subtracting(moves.flatMap(\.pods))
         decision.keptNodes = self.loop.methods.emptying.keptNodes(self.view)
         decision.unownedEmptyNodes = self.view.unownedEmptyNodes
-        decision.isHiddenByNode = self.view.hidingFromKarpenter(held: promised, outlook)
+        decision.isHiddenByNode = self.view.hidingFromKarpenter(held: promised, awaited: awaited, outlook)
         return decision
     }
 }

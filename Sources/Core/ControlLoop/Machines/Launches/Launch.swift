@@ -30,6 +30,8 @@ struct Launch: Equatable {
     /// Whether the machines that have not joined yet are deleted when too few machines remain for the gang.
     var failsAsWhole = false
     var usesNodeClaims: Bool = false
+    /// Whether the rules of the launch's gang allow machines in several zones.
+    var maySpanZones: Bool = false
     /// What the provider has said last.
     var report: LaunchReport?
     /// The search for machines that the node group creates to replace lost ones. Nil until a machine is lost.

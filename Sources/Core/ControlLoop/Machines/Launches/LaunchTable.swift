@@ -31,7 +31,7 @@ struct LaunchTable: Sendable {
             self.count(self.byToken[token], by: -1)
             self.count(newValue, by: 1)
             self.noteEnds(of: newValue?.claim, replacing: self.byToken[token]?.claim)
-            if newValue?.claim.namesWork == true {
+            if newValue?.claim.work.isEmpty == false {
                 if self.byToken[token] == nil { self.holdingTokens.insert(token) }
             } else {
                 self.holdingTokens.remove(token)
@@ -86,9 +86,6 @@ struct LaunchTable: Sendable {
 }
 
 extension LaunchClaim {
-    /// Whether the claim says for which work its machines are kept.
-    var namesWork: Bool { self.group != nil || !self.work.isEmpty }
-
     /// Whether machines of this launch are meant for the workload.
     func plans(_ workload: StandIn.Workload) -> Bool {
         self.work.contains { $0.podCounts.keys.contains { $0.workload == workload } }

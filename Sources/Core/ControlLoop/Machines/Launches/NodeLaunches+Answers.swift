@@ -75,9 +75,11 @@ extension NodeLaunches {
             if machines.count < claim.count {
                 // The offering is sold out for now: the remaining pods are planned elsewhere.
                 self.backoff.block(claim, because: .noCapacity, view)
+                self.noteShortage(of: &launch, cameCount: machines.count, view)
                 self.noteRefusal(of: launch, view)
             } else {
                 self.backoff.noteLaunched(claim.offeringID)
+                self.backoff.shortages.noteLaunch(of: claim.count, from: claim.offeringID, atSeconds: now.seconds)
             }
         case .launched(let machines):
             // Fewer machines than the minimum are useless: the launch is undone before another offering is tried.
@@ -86,14 +88,18 @@ extension NodeLaunches {
             outbox.record(.launched, of: claim, count: machines.count)
             self.noteSoldOut(claim, now)
             self.backoff.block(claim, because: .noCapacity, view)
+            self.noteShortage(of: &launch, cameCount: machines.count, view)
         case .refused(let refusal):
             launch.claim.phase = .closing
             // The provider may have refused a later call about the order, not the order itself.
             if refusal != .noCapacity { launch.doubtOrder(now) }
-            if refusal == .noCapacity { self.noteSoldOut(claim, now) }
+            if refusal == .noCapacity {
+                self.noteSoldOut(claim, now)
+                self.noteShortage(refusing: launch, view)
+            }
             let isForGang = claim.minCount > 1 && (claim.minCount == claim.count || claim.replaces != nil)
             if refusal == .noCapacity, isForGang, claim.offering.capacityType == .spot {
-                self.backoff.noteShortage(of: claim.offeringID, count: claim.minCount, atSeconds: now.seconds)
+                self.backoff.shortages.noteRefusedSpot(claim.minCount, of: claim.offeringID, atSeconds: now.seconds)
             } else if refusal != .noCapacity || !self.askForFewer(than: launch, view) {
                 self.backoff.block(claim, because: refusal, view)
             }
@@ -135,7 +141,7 @@ extension NodeLaunches {
         }
         self.buy(
             max(claim.minCount, claim.count / 2), claim.offering, of: claim.pool, for: claim.group,
-            minCount: claim.minCount, work: claim.work, view)
+            minCount: claim.minCount, maySpanZones: launch.maySpanZones, work: claim.work, view)
         self.backoff[claim.pool].awaitSmallerLaunch(claim.offering, atSeconds: view.now.seconds)
         return true
     }
@@ -225,6 +231,8 @@ extension NodeLaunches {
                 launch.claim.machines.count(where: { $0.phase != .leaving }) <= launch.claim.minCount
             {
                 for other in launch.claim.machines(.expected) { self.delete(other, of: token) }
+                self.backoff.shortages.note(
+                    atMost: launch.claim.minCount - 1, of: launch.claim.offeringID, atSeconds: view.now.seconds)
                 self.backoff.block(launch.claim, because: .noCapacity, view)
             }
             if view.replacesLostMachines(launch.claim.pool) {

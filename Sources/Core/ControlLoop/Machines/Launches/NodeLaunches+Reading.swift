@@ -91,7 +91,7 @@ extension NodeLaunches {
     /// claims, or before a limit was lowered.
     func isOverLimit(_ claim: LaunchClaim, _ view: PoolView) -> Bool {
         // An earlier leader may have placed the order, and some of its nodes may be there.
-        let early: Set<NodeName> = Set(self.earlyNodes(view).values.joined())
+        let early: Set<NodeName> = EarlyNodes(of: self, view).all
         guard let pool = self.countedPools(view, besides: early).first(where: { $0.name == claim.pool }) else {
             return false
         }

@@ -97,6 +97,7 @@ struct NodeLaunches: Sendable {
 
     mutating func buy(
         _ count: Int, _ offering: OfferingKey, of pool: String, for group: PodGroupKey? = nil, minCount: Int = 1,
+        maySpanZones: Bool = false,
         replacing node: NodeName? = nil, needsEFA: Bool = false, labels: [String: String] = [:],
         work: [PlannedWork] = [], range: OfferingRange? = nil, _ view: PoolView
     ) {
@@ -122,6 +123,7 @@ struct NodeLaunches: Sendable {
         self.table[claim.token] = Launch(claim, view.now)
         self.table[claim.token]?.failsAsWhole = view.failsAsWhole(claim)
         self.table[claim.token]?.usesNodeClaims = view.usesNodeClaims(pool)
+        self.table[claim.token]?.maySpanZones = maySpanZones
         self.note(claim.token, isWanted: true)
     }
 
@@ -232,7 +234,7 @@ struct NodeLaunches: Sendable {
         if let known = self.observed[claim.token], known.version > claim.version { return }
         let isNew: Bool = self.observed.updateValue(claim, forKey: claim.token) == nil
         guard self.isLeader else {
-            if isNew, self.configuration.servesExtender, claim.namesWork {
+            if isNew, self.configuration.servesExtender, !claim.work.isEmpty {
                 self.followedHolds[claim.token] = self.joinDeadline(Launch(claim, view.now))
             }
             if self.followedHolds[claim.token] != nil { outbox.requestCycle() }
@@ -345,6 +347,9 @@ struct NodeLaunches: Sendable {
         // An order that the provider has confirmed is followed to its end.
         if view.cluster.isPaused, launch.claim.phase == .launching, !launch.isOrdered {
             launch.close(view, doubtMillis: self.configuration.doubtMillis)
+        }
+        if let text = view.templates.pool(named: launch.claim.pool)?.providerText, text != launch.claim.provider {
+            launch.claim.provider = text
         }
         let isOver = launch.isOver
         if isOver, !launch.wasAsked { return self.drop(token, now) }

@@ -7,7 +7,7 @@ struct PoolBackoffs: Sendable {
     /// The initial back-off of each pool: the configured settings, and no failures.
     private let new: LaunchBackoff
     private var byPool: [String: LaunchBackoff] = [:]
-    private var shortages: [NodeOffering.ID: (count: Int, untilSeconds: Int64)] = [:]
+    var shortages: Shortages = Shortages()
     /// Until when each spot offering counts as sold out.
     private var soldOutEnds: [NodeOffering.ID: Int64] = [:]
     /// The offerings whose last failure was that Karpenter found them sold out. A wide launch may allow them during their back-off.
@@ -17,8 +17,7 @@ struct PoolBackoffs: Sendable {
 
     /// So many sold-out spot offerings of a pool stand for its more expensive ones too.
     private static let soldOutLimit: Int = 4
-    /// How long Berth asks for fewer spot machines than an offering has just refused.
-    private static let shortageSeconds: Int64 = 300
+    private static let soldOutSeconds: Int64 = 300
 
     init(_ configuration: ControlLoopConfiguration) {
         var backoff = LaunchBackoff(seed: configuration.seed)
@@ -73,7 +72,7 @@ struct PoolBackoffs: Sendable {
     }
 
     mutating func noteSoldOut(_ offering: NodeOffering.ID, atSeconds now: Int64) {
-        self.soldOutEnds[offering] = now + Self.shortageSeconds
+        self.soldOutEnds[offering] = now + Self.soldOutSeconds
     }
 
     /// The spot offerings that are the last choice for waiting pods, because a pool of several types was refused several
@@ -94,20 +93,9 @@ struct PoolBackoffs: Sendable {
         }
     }
 
-    /// Notes that the offering lacks this many machines. Smaller launches may still succeed.
-    mutating func noteShortage(of offering: NodeOffering.ID, count: Int, atSeconds now: Int64) {
-        let last = self.shortages[offering].flatMap { $0.untilSeconds > now ? $0.count : nil }
-        self.shortages[offering] = (min(count, last ?? count), now + Self.shortageSeconds)
-    }
-
-    /// For each offering with a shortage, the smallest launch that has failed.
-    func lackingCounts(atSeconds now: Int64) -> [NodeOffering.ID: Int] {
-        self.shortages.filter { $0.value.untilSeconds > now }.mapValues(\.count)
-    }
-
     /// When the next back-off ends; nil if no offering is in back-off.
     func nextEnd(atSeconds now: Int64) -> Int64? {
-        (self.byPool.values.compactMap { $0.nextEnd(atSeconds: now) } + self.shortages.values.map(\.untilSeconds))
+        (self.byPool.values.compactMap { $0.nextEnd(atSeconds: now) } + self.shortages.endSeconds)
             .filter { $0 > now }.min()
     }
 

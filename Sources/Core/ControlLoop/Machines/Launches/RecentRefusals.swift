@@ -50,7 +50,8 @@ struct RecentRefusals: Sendable {
     mutating func noteJoined(_ claim: LaunchClaim) {
         self.ends[claim.pool] = nil
         self.answers.removeAll { $0.offerings.contains(claim.offeringID) }
-        guard !self.byWork.isEmpty else { return }
+        // A gang that has got only a part still waits.
+        guard !self.byWork.isEmpty, claim.group == nil || claim.machines.count >= claim.count else { return }
         for kind in claim.work.flatMap(\.podCounts.keys) { self.byWork[kind] = nil }
     }
 

@@ -48,8 +48,8 @@ extension Consolidation {
     ) -> [KeptNode.Reason] {
         guard let since = view.scaleDowns.idleSince[node.name], view.now >= since + view.idleMillis(of: node.name)
         else { return [] }
-        guard let pool else { return [.init(.poolRemoved)] }
         if node.refusesDisruption { return [.init(.annotation)] }
+        guard let pool else { return [] }
         if pool.nodeCount <= pool.minNodes { return [.init(.poolMinimum)] }
         if let budget, budget <= 0 { return [.init(.nodeDisruptionBudget)] }
         return pool.warmNodes > 0 ? [.init(.warmNodes)] : []

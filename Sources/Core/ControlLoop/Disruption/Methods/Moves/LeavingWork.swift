@@ -32,6 +32,9 @@ struct LeavingWork {
     private var units: [Unit] = []
     /// The pods that need a node off spot.
     private(set) var anchors: Set<PodKey> = []
+    /// The gangs that restart because Karpenter replaces a drifted node, with their members on other drifted nodes. Once these
+    /// have new nodes, such a gang moves as a whole. It would otherwise restart for each node.
+    private(set) var driftedGangs: [PodGroupKey: [PodKey]] = [:]
     /// See `ClusterView.passingNodes`.
     private(set) var passing: [NodeName] = []
 
@@ -39,7 +42,9 @@ struct LeavingWork {
     private static let trialLimit: Int = 4
 
     /// The pods that need a node in place of a vacated one.
-    var drained: Set<PodKey> { Set(self.units.filter { $0.purpose == .drain }.flatMap(\.leaving)) }
+    var drained: Set<PodKey> {
+        Set(self.units.filter { $0.purpose == .drain }.flatMap(\.leaving)).union(self.driftedGangs.values.joined())
+    }
 
     init() {}
 
@@ -48,6 +53,20 @@ struct LeavingWork {
         guard !view.isPaused, !view.isBlind else { return }
         self.addWork(on: view.vacatedNodes, view)
         self.addAnchors(view)
+        self.addDriftedGangs(view)
+    }
+
+    private mutating func addDriftedGangs(_ view: ClusterView) {
+        for (gang, answer) in view.interrupted.answers where answer != .shrink {
+            let members: [PodState] = view.holders(of: gang).map(\.state)
+            let drifted: [PodState] = members.filter { $0.node.flatMap { view.nodes[$0] }?.isDrifted == true }
+            let others: [PodKey] = drifted.filter { $0.node.map(view.isTaken) == false }.map(\.key)
+            guard !others.isEmpty, others.count < drifted.count,
+                view.ledger().obstacle(to: members, for: .retiredNode) == nil
+            else { continue }
+            self.driftedGangs[gang] = others
+        }
+        if !self.driftedGangs.isEmpty, self.passing.isEmpty { self.passing = view.passingNodes }
     }
 
     private mutating func addAnchors(_ view: ClusterView) {

@@ -4,21 +4,23 @@ import KubernetesAPI
 import KubernetesClient
 import SchedulingModel
 
-/// Finds out which optional rights a take-back has. Work that it could not stop without them does not borrow.
+/// Finds out which optional rights Berth has to stop work. Work that a take-back could not stop without them does not borrow.
 extension Controller {
-    /// Only asks if there are guarantees. A dry run plans as if it had the rights.
+    /// A dry run plans as if it had the rights.
     ///
     /// - Returns: Nil if nothing was asked.
     func configurationWithinRights() async throws(KubernetesError) -> BerthConfiguration? {
-        guard !self.configuration.queue.guarantees.isEmpty, !self.options.isDryRun else { return nil }
+        guard !self.options.isDryRun else { return nil }
         var configuration: BerthConfiguration = self.configuration
         for verb in ["get", "patch"] where configuration.maySuspendJobs {
             guard try await !self.hasRight(to: verb, "jobs", in: "batch") else { continue }
             configuration.maySuspendJobs = false
             self.journal.log(
-                .info, "no right to suspend Jobs, so those with few retries do not borrow", [("verb", verb)])
+                .info,
+                "no right to suspend Jobs, so those with few retries do not borrow, and keep their nodes if they cannot start",
+                [("verb", verb)])
         }
-        if try await !self.hasRight(to: "delete", "pods", in: "") {
+        if !configuration.queue.guarantees.isEmpty, try await !self.hasRight(to: "delete", "pods", in: "") {
             configuration.mayPassBudgets = false
             self.journal.log(.info, "no right to delete pods, so services with a disruption budget do not borrow", [])
         }
