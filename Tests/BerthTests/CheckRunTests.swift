@@ -202,7 +202,7 @@ struct CheckRunTests {
     private static let nodeClaimRule = "  - {apiGroups: [karpenter.sh], resources: ['*'], verbs: ['*']}\n"
 
     private static func pool(_ type: String, _ more: String = "") -> String {
-        "pools: [{name: p, instanceTypes: [\(type)], zones: [us-east-1a], \(more)}]"
+        "pools: [{name: p, instanceTypes: [\(type)], zones: [us-east-1a], maxNodes: 9, \(more)}]"
     }
 
     private static let broken: [Case] = [

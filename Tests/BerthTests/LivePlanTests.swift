@@ -174,7 +174,7 @@ struct LivePlanTests {
         let file = FileManager.default.temporaryDirectory.appending(path: "berth-\(UUID().uuidString).yaml")
         defer { try? FileManager.default.removeItem(at: file) }
         let pool = """
-            {name: gpus, instanceTypes: [box], zones: [rack-1], capacityTypes: [on-demand],
+            {name: gpus, instanceTypes: [box], zones: [rack-1], capacityTypes: [on-demand], maxNodes: 9,
              prices: [{instanceType: box, capacityType: on-demand, usdPerHour: 2.5}],
              provider: {clusterAPI: {namespace: clusters, groups: [{name: boxes}]}}}
             """

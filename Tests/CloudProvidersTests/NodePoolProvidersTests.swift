@@ -108,8 +108,11 @@ struct NodePoolProvidersTests {
             - {name: group, instanceTypes: [t], zones: [a], provider: {clusterAPI: {namespace: ns, groups: [{name: g}]}}}
             \(ofAll)
             """
-        let errors = BerthConfiguration.read(text, file: "berth.yaml").findings.filter { $0.severity == .error }
-        #expect(errors.map { $0.expected.contains("`maxNodes: 8`") } == (isAccepted ? [] : [true]))
+        for (forController, severity) in [(true, Finding.Severity.error), (false, .warning)] {
+            let findings = BerthConfiguration.read(Array(text.utf8), file: "f", forController: forController).findings
+            #expect(findings.map(\.severity) == (isAccepted ? [] : [severity]))
+            #expect(findings.allSatisfy { $0.expected.contains("`maxNodes: 8`") })
+        }
     }
 
     @Test("a provider that cannot be created reports the reason at each call, and the other pools work")

@@ -22,7 +22,7 @@ struct PriceTests {
 
     private func configuration(_ type: String, _ zone: String, _ more: String) -> BerthConfiguration {
         let read = BerthConfiguration.read(
-            "pools: [{name: p, instanceTypes: [\(type)], zones: [\(zone)], \(more)}]", file: "f")
+            "pools: [{name: p, instanceTypes: [\(type)], zones: [\(zone)], maxNodes: 9, \(more)}]", file: "f")
         #expect(read.findings.isEmpty)
         return read.configuration
     }

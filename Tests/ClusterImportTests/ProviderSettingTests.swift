@@ -8,7 +8,7 @@ struct ProviderSettingTests {
     private func read(
         _ provider: String, aws: String = "aws: {clusterName: prod}"
     ) -> (setting: ProviderSetting?, findings: [String]) {
-        let pool = "{name: a, instanceTypes: [t], zones: [x], provider: \(provider)}"
+        let pool = "{name: a, instanceTypes: [t], zones: [x], maxNodes: 9, provider: \(provider)}"
         let (configuration, findings) = BerthConfiguration.read(
             "apiVersion: berth.dev/v1alpha1\nkind: BerthConfiguration\n\(aws)\npools:\n- \(pool)\n", file: "f")
         return (configuration.pools.first?.provider, findings.map { "\($0.field ?? ""): \($0.expected)" })

@@ -12,10 +12,11 @@ struct FollowedLaunchTests {
         let gang = PodGroupKey(namespace: "ml", name: "g")
         var pods = ["g-0", "g-1", "other"].map { ConsolidationTests.pod($0, 8, on: nil) }
         for index in 0...1 { pods[index].state.group = gang }
-        let claim = LaunchClaim(
+        var claim = LaunchClaim(
             token: "t", pool: "gpus", offering: CapacityWorld.spot, count: 2, group: gang,
             sinceMillis: configuration.epochMillis, phase: .launched,
             machines: [.init(id: MachineID("m1"), phase: .joined), .init(id: MachineID("m2"))], version: 5)
+        claim.work = [PlannedWork([.init(.gang(gang), thousandths: 8000, shape: 0): 1], machineCount: 2)]
         var cluster = ObservedCluster(
             nodes: [CapacityWorld.node("m1")], pods: pods, groups: [PodGroup(key: gang, minMember: 2)],
             pools: [CapacityWorld.pool()], claims: [claim])

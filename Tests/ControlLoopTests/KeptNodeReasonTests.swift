@@ -53,7 +53,7 @@ struct KeptNodeReasonTests {
         world.apply(.poolsChanged([]))
         world.pass(600_000)
         #expect(world.loop.published?.keptNodes == [])
-        #expect(world.briefs.contains("taint m1 \(Taint.scaleDown.key)"))
+        #expect(world.briefs == ["taint m1 berth.dev/giving-back"])
     }
 
     @Test("a node whose devices are in use is not idle")

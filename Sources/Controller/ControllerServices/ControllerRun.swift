@@ -61,7 +61,8 @@ package struct ControllerRun {
     package init(_ request: Request) { self.request = request }
 
     package func run() async throws {
-        var settings = try BerthConfiguration.read(at: self.request.configurationFile, report: Terminal.writeError)
+        var settings = try BerthConfiguration.read(
+            at: self.request.configurationFile, forController: true, report: Terminal.writeError)
         let access = try ClusterAccess.find(kubeconfig: self.request.kubeconfig, context: self.request.context)
         let journal = Journal { Terminal.writeLog($0) }
         journal.log(.info, "starting", [("version", self.request.version), ("commit", self.request.commit)])

@@ -7,10 +7,14 @@ extension BerthConfiguration {
 
     /// Reads a configuration file, YAML or JSON.
     ///
-    /// - Parameter file: The file name that findings mention.
+    /// - Parameters:
+    ///   - file: The file name that findings mention.
+    ///   - forController: Whether a pool without a limit is an error. A dry run buys nothing, and only warns.
     /// - Returns: The configuration, with defaults for missing and unusable fields, and one finding for each unknown or
     ///   unusable field.
-    public static func read(_ bytes: [UInt8], file: String) -> (configuration: Self, findings: [Finding]) {
+    public static func read(
+        _ bytes: [UInt8], file: String, forController: Bool = false
+    ) -> (configuration: Self, findings: [Finding]) {
         let contents = ManifestReader.read(bytes, file: file, apiVersion: Self.apiVersion, kind: Self.kind)
         var configuration = Self()
         // An empty file, or one with only comments, means all defaults.
@@ -34,6 +38,7 @@ extension BerthConfiguration {
                 continue
             }
             configuration = object.read(Self.self, into: &findings, takingText: true) ?? configuration
+            findings += configuration.missingLimits(as: forController ? .error : .warning, in: object)
         }
         return (configuration, findings.map(Self.withoutTitle))
     }
@@ -97,7 +102,6 @@ extension BerthConfiguration: ObjectReadable {
         }
         self.prometheus = fields.object("prometheus", as: PrometheusSettings.self)
         if let capacity = fields.object("capacity") { self.capacity = CapacitySettings(reading: capacity) }
-        self.requireLimits(fields)
         if let limits = fields.object("limits") {
             limits.refuseFields(besides: ["searchSteps"])
             self.limits.searchSteps = limits.positiveInteger("searchSteps").map { Int(clamping: $0) }
@@ -107,18 +111,15 @@ extension BerthConfiguration: ObjectReadable {
 
 extension BerthConfiguration {
     /// One mistyped Job could buy a thousand machines. The other providers have node groups with a maximum.
-    private func requireLimits(_ fields: ObjectReader) {
-        guard !self.findsPools, fields.field("pools")?.elements.allSatisfy(\.isObject) == true else { return }
-        for entry in fields.objects("pools") {
-            guard let pool = self.pools.first(where: { $0.name == entry.field("name")?.string }),
-                !self.limitsPurchases(of: pool)
-            else { continue }
+    private func missingLimits(as severity: Finding.Severity, in object: ManifestObject) -> [Finding] {
+        self.pools.enumerated().compactMap { index, pool in
             switch pool.provider {
-            case .ec2Fleet?, .nodeClaims?:
-                entry.report(
-                    "maxNodes", expected: "a limit, because pool \(pool.name) buys machines: add \(Self.limitHint)")
-            case .autoScalingGroups?, .eksNodegroups?, .clusterAPI?, .provisioningRequests?, nil: break
+            case .ec2Fleet?, .nodeClaims?: if self.limitsPurchases(of: pool) { return nil }
+            case .autoScalingGroups?, .eksNodegroups?, .clusterAPI?, .provisioningRequests?, nil: return nil
             }
+            return Finding(
+                severity, origin: object.origin, field: "pools[\(index)].maxNodes", found: "nothing",
+                expected: "a limit, without which the controller refuses pool \(pool.name): add \(Self.limitHint)")
         }
     }
 

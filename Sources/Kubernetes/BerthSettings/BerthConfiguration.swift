@@ -119,7 +119,7 @@ extension BerthConfiguration {
 
     /// Whether the settings limit the pool's purchases. A discovered pool has the limits of its source.
     package func limitsPurchases(of pool: PoolSettings) -> Bool {
-        self.findsPools || pool.statesMaxNodes || !pool.limits.isEmpty
+        pool.statesMaxNodes || !pool.limits.isEmpty
             || pool.maxPerHourMicroUSD ?? self.capacity.maxPerHourMicroUSD ?? self.capacity.maxPerMonthMicroUSD != nil
     }
 

@@ -6,10 +6,12 @@ extension BerthConfiguration {
     ///
     /// - Parameter report: Gets a line for each warning and error.
     /// - Throws: The first error, because a default in place of the intended setting might evict pods or buy nodes.
-    package static func read(at path: String?, report: (String) -> Void) throws(InputError) -> BerthConfiguration {
+    package static func read(
+        at path: String?, forController: Bool = false, report: (String) -> Void
+    ) throws(InputError) -> BerthConfiguration {
         guard let path else { return BerthConfiguration() }
         let file = try InputFile(readingFrom: path)
-        let read = BerthConfiguration.read(file.bytes, file: file.name)
+        let read = BerthConfiguration.read(file.bytes, file: file.name, forController: forController)
         for finding in read.findings { report("\(finding.severity.rawValue): \(finding)\n") }
         if let first = read.findings.first(where: { $0.severity == .error }) {
             let place = first.field.map { "\($0): " } ?? ""

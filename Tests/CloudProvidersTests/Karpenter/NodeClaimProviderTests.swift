@@ -356,7 +356,7 @@ struct NodeClaimProviderTests {
     func drift() async throws {
         let (world, pool) = (try await self.world(), self.pool { $0.nodePool = "gpu" })
         let nodes = ResourcePath(apiVersion: "v1", plural: "nodes")
-        for (name, key) in [("bought", "team"), ("marked", NodeState.driftLabel)] {
+        for (name, key) in [("bought", NodePool.label), ("marked", NodeState.driftLabel)] {
             let metadata: JSONTree = ["name": .string(name), "labels": .object([.init(key, "true")])]
             try await world.client.create(["apiVersion": "v1", "kind": "Node", "metadata": metadata], in: nodes)
         }

@@ -20,6 +20,7 @@ pools:
   instanceTypes: [box]
   zones: [north, south]
   capacityTypes: [spot]
+  maxNodes: 8
   machineTypes: [{name: box, cpu: 96, memoryMiB: 1048576, deviceCount: 8, monthlyInterruptionPercent: 5}]
   prices:
   - {instanceType: box, capacityType: spot, zone: north, usdPerHour: 8}

@@ -16,6 +16,7 @@ pools:
   instanceTypes: [p5.48xlarge]
   zones: [north, south]
   capacityTypes: [spot]
+  maxNodes: 8
   prices:
   - {instanceType: p5.48xlarge, capacityType: spot, zone: north, usdPerHour: 20}
   - {instanceType: p5.48xlarge, capacityType: spot, zone: south, usdPerHour: 22}

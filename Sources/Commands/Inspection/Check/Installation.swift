@@ -42,7 +42,7 @@ struct Installation {
             let stored = try await client.existing(path("v1", "configmaps", name))
             bytes = stored?[path: ["data", "berth.yaml"]]?.string.map { Array($0.utf8) }
         }
-        let read = BerthConfiguration.read(bytes ?? [], file: file?.name ?? "berth.yaml")
+        let read = BerthConfiguration.read(bytes ?? [], file: file?.name ?? "berth.yaml", forController: true)
         self.namespace = namespace
         self.serviceAccount = pod?["serviceAccountName"]?.string ?? "default"
         (self.configuration, self.findings) = (read.configuration, read.findings)

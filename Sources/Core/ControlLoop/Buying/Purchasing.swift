@@ -39,9 +39,13 @@ struct Purchasing: Sendable {
         let podsByToken = Dictionary(grouping: outlook.plan.assignments) { future.tokens[$0.node] }
         let short = minimums.poolsInNeed(view)
         let open: [Launch] = view.launches.busy.filter { $0.claim.phase == .launching }
+        let early: EarlyNodes = EarlyNodes(of: view.launches, view.poolView)
         return open.filter { $0.tries == 0 }.map { launch in
             let token = launch.claim.token
-            if short.contains(launch.claim.pool) || view.awaitsMove(launch) || spares.needs(launch.claim) {
+            // A new leader's launch may already have brought the node that its work counts on.
+            let mayHaveNode: Bool = early.alike[launch.claim.offeringID]?.isEmpty == false
+            if short.contains(launch.claim.pool) || view.awaitsMove(launch) || spares.needs(launch.claim) || mayHaveNode
+            {
                 return .confirmLaunch(token: token, pods: [])
             }
             return podsByToken[token].map { .confirmLaunch(token: token, pods: $0.map(\.pod)) }

@@ -8,8 +8,8 @@ public struct PoolSettings: Hashable, Sendable {
     public var capacityTypes: [CapacityType] = [.spot, .onDemand]
     public var minNodes = 0
     public var maxNodes = 1000
-    /// Whether `maxNodes` was written.
-    package var statesMaxNodes: Bool = false
+    /// False for a written pool without `maxNodes`.
+    package var statesMaxNodes: Bool = true
     /// Limits for the total resources of the pool's machines, in the units of `ResourceAmounts`.
     public var limits: [ResourceName: Int64] = [:]
     /// Pools with the same `limitGroup` count their machines together towards `limits`.

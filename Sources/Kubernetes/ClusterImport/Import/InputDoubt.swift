@@ -47,7 +47,6 @@ public struct InputDoubt: Hashable, Sendable {
         case cardsOfAgent = "CardsOfAgent"
         /// Nodes are bought from pools that Berth derived from the cluster's objects.
         case foundPools = "FoundPools"
-        /// Nodes would be bought without any limit in dollars.
         /// A limit in dollars is checked against estimated prices.
         case estimatedPrices = "EstimatedPrices"
         /// A pool allows spot, but some of its machine types have no spot price.

@@ -19,7 +19,9 @@ extension NodeLaunches {
                 } else if let node, view.templates.hasJoined(node, launch.claim, isLate: isLate) {
                     launch.claim.set(machine.id, to: .joined)
                     self.backoff.noteJoined(launch.claim.offeringID)
-                    self.refusals.noteJoined(launch.claim)
+                    let table: LaunchTable = self.table
+                    self.refusals.noteJoined(
+                        launch.claim, among: table.holdingTokens.lazy.compactMap { table[$0]?.claim })
                     if self.unusable.noteUsable(NodeOffering.ID(pool: launch.claim.pool, key: launch.claim.offering)) {
                         self.backoff[launch.claim.pool].launchSucceeded(launch.claim.offering)
                     }

@@ -47,11 +47,14 @@ struct RecentRefusals: Sendable {
         }
     }
 
-    mutating func noteJoined(_ claim: LaunchClaim) {
+    /// - Parameter holding: The launches that keep nodes for their work, with that of `claim`.
+    mutating func noteJoined(_ claim: LaunchClaim, among holding: some Sequence<LaunchClaim>) {
         self.ends[claim.pool] = nil
         self.answers.removeAll { $0.offerings.contains(claim.offeringID) }
         // A gang that has got only a part still waits.
-        guard !self.byWork.isEmpty, claim.group == nil || claim.machines.count >= claim.count else { return }
+        guard !self.byWork.isEmpty,
+            claim.group == nil || !holding.contains(where: { $0.group == claim.group && $0.machines.count < $0.count })
+        else { return }
         for kind in claim.work.flatMap(\.podCounts.keys) { self.byWork[kind] = nil }
     }
 
