@@ -60,16 +60,19 @@ struct CapacityWorld: LoopWorld {
     /// - Parameter taints: The taints of the first node.
     static func bought(
         _ count: Int, pods: [ObservedPod], groups: [PodGroup] = [], pool: NodePool = Self.pool(), taints: [Taint] = [],
-        holdsAnalyses: Bool = false, configuration: ControlLoopConfiguration = Self.configuration()
+        holdsAnalyses: Bool = false, configuration: ControlLoopConfiguration = Self.configuration(),
+        provider: String = ""
     ) -> CapacityWorld {
         let names = (0..<count).map { "m\($0 + 1)" }
         return CapacityWorld(
             nodes: names.map { self.node($0, taints: $0 == "m1" ? taints : []) }, pods: pods, groups: groups,
             pool: pool,
             claims: names.map { name in
-                LaunchClaim(
+                var claim = LaunchClaim(
                     token: "t-\(name)", pool: "gpus", offering: self.spot, count: 1, sinceMillis: 999_990_000,
                     phase: .launched, machines: [.init(id: MachineID(name), phase: .joined)], version: 5)
+                claim.provider = provider
+                return claim
             },
             machines: names.map { .init(id: MachineID($0), offering: self.spot, token: "t-\($0)") },
             holdsAnalyses: holdsAnalyses, configuration: configuration)

@@ -47,13 +47,13 @@ struct KeptNodeReasonTests {
         #expect(Self.reasons([], pool: CapacityWorld.pool(minNodes: 1)) == [.init(.poolMinimum)])
     }
 
-    @Test("an empty node whose pool is no longer configured is not kept")
-    func removedPool() {
-        var world = CapacityWorld.bought(1, pods: [])
+    @Test("an empty node of a removed pool goes, if its claim has the provider", arguments: ["", "settings"])
+    func removedPool(provider: String) {
+        var world = CapacityWorld.bought(1, pods: [], provider: provider)
         world.apply(.poolsChanged([]))
         world.pass(600_000)
-        #expect(world.loop.published?.keptNodes == [])
-        #expect(world.briefs == ["taint m1 berth.dev/giving-back"])
+        #expect(world.loop.published?.keptNodes.flatMap(\.reasons) == (provider.isEmpty ? [.init(.poolRemoved)] : []))
+        #expect(world.briefs == (provider.isEmpty ? [] : ["taint m1 berth.dev/giving-back"]))
     }
 
     @Test("a node whose devices are in use is not idle")

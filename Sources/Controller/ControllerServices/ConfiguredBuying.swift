@@ -32,10 +32,15 @@ final class ConfiguredBuying: Sendable {
     {
         if !settings.buysNodes {
             let claims: ResourcePath = LaunchClaimObject.collection(namespace)
-            guard
-                (try? await client.list(claims))?.objects.contains(where: { LaunchClaimObject.claim($0) != nil })
-                    == true
-            else { return nil }
+            do throws(KubernetesError) {
+                guard try await client.list(claims).objects.contains(where: { LaunchClaimObject.claim($0) != nil })
+                else { return nil }
+            } catch {
+                if error.status?.code != 403 {
+                    journal.log(.warning, "cannot look for machines of removed pools", [("error", "\(error)")])
+                }
+                return nil
+            }
         }
         if settings.findsPools, settings.capacity.maxPerHourMicroUSD == nil {
             journal.log(.warning, "purchases have no limit in dollars per hour; set capacity.maxUSDPerHour", [])

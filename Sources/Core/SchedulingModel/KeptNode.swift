@@ -21,6 +21,9 @@ public struct KeptNode: Hashable, Sendable {
         case poolMinimum = "PoolMinimum"
         /// The pool keeps the node as a warm node: empty and ready for future pods.
         case warmNodes = "WarmNodes"
+
+        /// Neither the configuration nor the launch claim has the node's provider, so nothing can delete the machine.
+        case poolRemoved = "PoolRemoved"
         /// A disruption budget of the pool does not allow disrupting another node now.
         case nodeDisruptionBudget = "NodeDisruptionBudget"
 

@@ -87,6 +87,7 @@ extension KeptNode.Reason {
         case .whenEmpty: "its pool scales down empty nodes only (consolidation: whenEmpty)"
         case .poolMinimum: "its pool is at its minimum (minNodes, schedules)"
         case .warmNodes: "its pool keeps empty nodes ready (warmNodes)"
+        case .poolRemoved: "its pool is no longer in berth.yaml: add it again with maxNodes: 0 to scale it down"
         case .nodeDisruptionBudget: "a disruption budget of its pool allows no more nodes to be disrupted"
         }
     }

@@ -17,18 +17,16 @@ package struct DriftLabels: Sendable {
     /// The reasons that say only that a claim does not match its NodePool.
     private static let mismatches: Set<String> = ["NodePoolDrifted", "RequirementsDrifted", "InstanceTypeNotFound"]
 
-    /// Reads the claims of these pools. Nil if no claim can drift, because no pool names a NodePool.
+    /// Reads the claims of these pools. Nil if no pool buys through NodeClaims.
     ///
     /// - Parameter areDiscovered: False for written pools. Their new nodes would match their NodePools no better.
     package init?(
         of pools: [PoolSettings], areDiscovered: Bool, client: KubernetesClient, atSeconds now: Int64
     ) async throws(NodePoolError) {
         self.client = client
-        let pools: [PoolSettings] = pools.filter {
-            if case .nodeClaims(let setting)? = $0.provider { setting.nodePool != nil } else { false }
-        }
-        guard !pools.isEmpty else { return nil }
+        guard pools.contains(where: { if case .nodeClaims? = $0.provider { true } else { false } }) else { return nil }
         for pool in pools {
+            guard case .nodeClaims(let setting)? = pool.provider, setting.nodePool != nil else { continue }
             let claims: [MachineClaim] = try await KarpenterObjects(client: client).claims(LaunchLabels.pool, pool.name)
                 .filter { $0.drift != nil }
             let outdated: [MachineClaim] = claims.filter { !Self.mismatches.contains($0.drift?.reason ?? "") }
@@ -40,9 +38,7 @@ package struct DriftLabels: Sendable {
     }
 
     package func write() async throws(KubernetesError) {
-        let nodes: [ManifestObject] = try await self.client.list(
-            ResourcePath(apiVersion: "v1", plural: "nodes"), ListSelection(labelSelector: NodeState.driftLabel)
-        ).objects
+        let nodes: [ManifestObject] = try await Self.labeledNodes(self.client)
         for name in self.drifted.subtracting(self.early).subtracting(nodes.map(\.key.name)).sorted() {
             try await Self.label(name, .string(Self.value), self.client)
         }
@@ -64,7 +60,14 @@ package struct DriftLabels: Sendable {
     ) async throws(KubernetesError) {
         let drifted: Set<String> = try await Self.drifted(among: nodes, client)
         guard drifted.contains(first), drifted.count > 1 else { return }
-        for node in drifted.sorted() { try await Self.label(node, .string(Self.value), client) }
+        let labeled: [String] = try await Self.labeledNodes(client).map(\.key.name)
+        for node in drifted.subtracting(labeled).sorted() { try await Self.label(node, .string(Self.value), client) }
+    }
+
+    private static func labeledNodes(_ client: KubernetesClient) async throws(KubernetesError) -> [ManifestObject] {
+        try await client.list(
+            ResourcePath(apiVersion: "v1", plural: "nodes"), ListSelection(labelSelector: NodeState.driftLabel)
+        ).objects
     }
 
     private static func drifted(

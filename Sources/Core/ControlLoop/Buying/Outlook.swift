@@ -56,15 +56,21 @@ struct Outlook {
         return Dictionary(ready.map { ($0.pod, $0) }) { $1 }
     }
 
-    /// The `driftedGangs` whose members all have places on nodes that exist, or that the cloud has granted. Sorted.
+    /// The `driftedGangs` whose members all have places on nodes that have not drifted, and that exist or that the cloud
+    /// has granted. Sorted.
     func servedGangs(_ view: ClusterView) -> [PodGroupKey] {
         guard !self.driftedGangs.isEmpty else { return [] }
         let served: Set<PodKey> = Set(
             self.plan.assignments.filter {
-                self.future.tokens[$0.node].flatMap { view.launches[$0] }?.claim.phase != .launching
+                view.nodes[$0.node]?.isDrifted != true
+                    && self.future.tokens[$0.node].flatMap { view.launches[$0] }?.claim.phase != .launching
             }.map(\.pod))
-        return self.driftedGangs.filter { view.interrupted.answers[$0.key] == .replace && served.isSuperset(of: $0.value) }.keys
-            .sorted()
+        return self.driftedGangs.keys.sorted().filter { gang in
+            view.interrupted.answers[gang] == .replace
+                && view.holders(of: gang).allSatisfy { member in
+                    member.state.node.flatMap { view.nodes[$0] }?.isDrifted != true || served.contains(member.state.key)
+                }
+        }
     }
 
     func prospects(_ view: ClusterView) -> LeavingWork.Prospects {

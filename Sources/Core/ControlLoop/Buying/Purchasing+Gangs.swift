@@ -24,11 +24,11 @@ extension Purchasing {
         return min(purchase.nodeCount, max(1, (missing + membersPerNode - 1) / membersPerNode))
     }
 
-    /// For the purchases that are the last chance of their gangs to get one zone: how many machines the short offerings of
-    /// other zones have. Such a purchase keeps what comes if these can make up the rest.
+    /// For the purchases that are the last chance of their gangs to get one offering: how many machines the other
+    /// short offerings have. Such a purchase keeps what comes if these can make up the rest.
     ///
-    /// - Complexity: One plan of purchases, but only if other zones were short.
-    static func countsInOtherZones(
+    /// - Complexity: One plan of purchases, but only if other offerings were short.
+    static func countsInOtherOfferings(
         for purchases: [Purchase], _ outlook: Outlook, _ view: ClusterView
     ) throws(RefusedPlan) -> [Purchase: Int] {
         let left: [NodeOffering.ID: Int] = view.launches.backoff.shortages.leftCounts(atSeconds: view.now.seconds)
@@ -39,7 +39,8 @@ extension Purchasing {
                 .map { outlook.future.snapshot.pods[$0] }.filter(\.usesDevices)
             let count: Int = left.reduce(0) { sum, short in
                 guard let other = view.templates.offering(short.key.key, in: short.key.pool),
-                    other.key.zone != purchase.offering.zone, other.deviceCount >= purchase.deviceCount,
+                    short.key != NodeOffering.ID(pool: purchase.pool, key: purchase.offering),
+                    other.deviceCount >= purchase.deviceCount,
                     other.template.slice == nil, workers.allSatisfy(other.runs)
                 else { return sum }
                 return sum + short.value
@@ -60,7 +61,8 @@ extension Purchasing {
     /// Replacement is impossible if the gang's topology domain has no capacity and no launch is sure to be in that
     /// domain. The result is used only if the whole gang gets nodes and fewer pods are left without a node.
     static func move(
-        insteadOf purchases: PurchasePlan, _ outlook: Outlook, _ plan: Plan, _ snapshot: ClusterSnapshot, _ view: ClusterView
+        insteadOf purchases: PurchasePlan, _ outlook: Outlook, _ plan: Plan, _ snapshot: ClusterSnapshot,
+        _ view: ClusterView
     ) throws(RefusedPlan) -> (gang: PodGroupKey, purchases: PurchasePlan)? {
         let planner = Self.planner(for: plan.pending, view)
         let unserved = Set(purchases.unserved.map(\.pod))

@@ -84,7 +84,7 @@ struct Purchasing: Sendable {
         WidePurchases(in: outlook.future.snapshot, avoiding: self.vain, view).widen(&purchases)
         PoolMinimums.addKeptHours(to: &purchases, view)
         purchases.knownMarkets = view.templates.pools.flatMap(\.offerings).filter { $0.lesson != nil }
-        let elsewhere: [Purchase: Int] = try Self.countsInOtherZones(for: purchases.purchases, outlook, view)
+        let elsewhere: [Purchase: Int] = try Self.countsInOtherOfferings(for: purchases.purchases, outlook, view)
         proposals += purchases.purchases.map {
             .buy($0, minCount: max(1, Self.leastNodeCount(of: $0, outlook.plan, view) - elsewhere[$0, default: 0]))
         }

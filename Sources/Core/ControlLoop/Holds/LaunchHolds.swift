@@ -157,10 +157,12 @@ struct LaunchHolds {
 }
 
 extension ClusterView {
-    /// Whether a gang has got only a part of the launch's machines, and other zones are thought to have more.
+    /// Whether a gang has got only a part of the launch's machines, and other offerings are thought to have more. A new
+    /// leader knows nothing of them, and assumes so.
     fileprivate func awaitsRest(_ launch: Launch) -> Bool {
-        launch.maySpanZones && launch.claim.machines.count < launch.claim.count
-            && self.launches.backoff.shortages.leftCounts(atSeconds: self.now.seconds).values.contains { $0 > 0 }
+        guard launch.claim.group != nil, launch.claim.machines.count < launch.claim.count else { return false }
+        let left: [NodeOffering.ID: Int] = self.launches.backoff.shortages.leftCounts(atSeconds: self.now.seconds)
+        return left.isEmpty || launch.maySpanZones && left.values.contains { $0 > 0 }
     }
 
     /// The launch's nodes on which no work runs. Those that are ready come first, then the order is by name.

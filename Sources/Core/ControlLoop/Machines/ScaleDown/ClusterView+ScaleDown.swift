@@ -91,6 +91,11 @@ extension ClusterView {
         self.nodes[name].flatMap(self.claim).flatMap { self.templates.pool(named: $0.pool) }
     }
 
+    /// Whether the claim's pool was removed before a release that stores its provider had seen it.
+    func lacksProvider(_ claim: LaunchClaim) -> Bool {
+        claim.provider.isEmpty && self.templates.pool(named: claim.pool) == nil
+    }
+
     func owned(_ node: NodeState, by claim: LaunchClaim) -> ConsolidationPlanner.OwnedNode {
         ConsolidationPlanner.OwnedNode(
             name: node.name, pool: claim.pool, pricePerHourMicroUSD: self.price(of: claim),

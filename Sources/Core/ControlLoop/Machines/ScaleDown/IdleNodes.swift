@@ -56,7 +56,8 @@ struct IdleNodes {
                     ConsolidationPlanner.OwnedNode(
                         name: name, pool: launch.claim.pool, pricePerHourMicroUSD: price,
                         emptySinceSeconds: since <= view.now - view.idleMillis(of: name) ? .min / 2 : .max / 2,
-                        mustStay: node.refusesDisruption || view.doubts(node) || spared.contains(name)))
+                        mustStay: node.refusesDisruption || view.doubts(node) || spared.contains(name)
+                            || view.lacksProvider(launch.claim)))
             }
         }
         var proposals = [Proposal.noteIdle(idle)]

@@ -14,8 +14,8 @@ struct StartTimeouts: Sendable {
     }
 
     private var pauses: [PodGroupKey: Pause] = [:]
-    /// For each member that has not started: since when its pull has failed, in seconds since 1970. Nil if it has not.
-    private var failureStarts: [PodKey: Int64?] = [:]
+    /// Since when Berth has seen each member's pull fail, in seconds since 1970.
+    private var failureStarts: [PodKey: Int64] = [:]
     /// When the time of the next gang is up, according to the last survey.
     private var nextSurvey: Instant?
 
@@ -71,7 +71,7 @@ struct StartTimeouts: Sendable {
     mutating func survey(_ view: ClusterView) -> [Proposal] {
         var (late, ends): ([PodGroupKey: Set<PodKey>], [Instant]) = ([:], [])
         var firstStarts: [PodGroupKey: Int64] = [:]
-        let before: [PodKey: Int64?] = exchange(&self.failureStarts, with: [:])
+        let before: [PodKey: Int64] = exchange(&self.failureStarts, with: [:])
         for pod in view.pods.values {
             guard let stall = pod.state.stall, stall.isBeforeStart, !stall.isManagedByKueue, !view.isLeaving(pod),
                 let gang = view.gangs.gang(of: pod.state)
@@ -79,8 +79,8 @@ struct StartTimeouts: Sendable {
             // A pod's status does not say when the pull began to fail. It may have been merely slow until now.
             let since: Int64? =
                 stall.isFailedPull
-                ? max(stall.sinceSeconds, before[pod.state.key].map { $0 ?? view.wallSeconds } ?? .min) : nil
-            self.failureStarts[pod.state.key] = .some(since)
+                ? max(stall.sinceSeconds, before[pod.state.key] ?? view.wallSeconds) : nil
+            self.failureStarts[pod.state.key] = since
             if since != nil, firstStarts[gang] == nil { firstStarts[gang] = Self.firstStartSeconds(of: gang, view) }
             let hasRun: Bool = firstStarts[gang] ?? .max < pod.state.creationSeconds - Self.headStartSeconds
             let limits: [Int64?] = [

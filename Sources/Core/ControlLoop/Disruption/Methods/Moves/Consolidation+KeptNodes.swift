@@ -49,7 +49,7 @@ extension Consolidation {
         guard let since = view.scaleDowns.idleSince[node.name], view.now >= since + view.idleMillis(of: node.name)
         else { return [] }
         if node.refusesDisruption { return [.init(.annotation)] }
-        guard let pool else { return [] }
+        guard let pool else { return view.claim(of: node).map(view.lacksProvider) == true ? [.init(.poolRemoved)] : [] }
         if pool.nodeCount <= pool.minNodes { return [.init(.poolMinimum)] }
         if let budget, budget <= 0 { return [.init(.nodeDisruptionBudget)] }
         return pool.warmNodes > 0 ? [.init(.warmNodes)] : []
