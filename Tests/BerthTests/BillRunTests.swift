@@ -27,13 +27,14 @@ struct BillRunTests {
     /// - Parameter capacity: The spot machines of the only zone in each hour. Nil: no traces.
     private func replay(
         _ jobs: String, capacity: [Int]?, trace: String = "Z0.json", pool: String = "", mark: String = "",
-        columns: String = ""
+        columns: String = "", settings: String = ""
     ) throws -> (response: CommandResponse, machines: [[String]], runs: [[String]]) {
         let folder = FileManager.default.temporaryDirectory.appendingPathComponent("bill-\(UUID())").path
         try FileManager.default.createDirectory(atPath: "\(folder)/spot", withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: folder) }
         let files = [
-            "berth.yaml": Self.settings(pool: pool), "jobs.csv": "submit_s,duration_s,gpus\(columns)\n" + jobs,
+            "berth.yaml": Self.settings(pool: pool) + "\n" + settings,
+            "jobs.csv": "submit_s,duration_s,gpus\(columns)\n" + jobs,
             "spot/\(trace)": mark + #"{"metadata": {"gap_seconds": 3600}, "data": \#(capacity ?? [])}"#,
         ]
         for (name, text) in files { try text.write(toFile: "\(folder)/\(name)", atomically: true, encoding: .utf8) }
@@ -56,11 +57,12 @@ struct BillRunTests {
             "\(response.standardOutput)")
     }
 
-    @Test("a job without checkpoints leaves spot that goes every three hours, and finishes")
-    func noCheckpoints() throws {
+    @Test("a job without checkpoints stays off spot, or leaves it after its one try", arguments: [false, true])
+    func noCheckpoints(hasTry: Bool) throws {
         let (response, machines, runs) = try self.replay(
-            "0,43200,8,0\n", capacity: [1, 1, 1, 0], columns: ",checkpoint_s")
-        #expect(machines.first?.last == "z0 spot" && machines.last?.last == "z0 on-demand")
+            "0,43200,8,0\n", capacity: [1, 1, 1, 0], columns: ",checkpoint_s",
+            settings: "capacity: {trySpotOnce: \(hasTry)}")
+        #expect(machines.map(\.last) == (hasTry ? ["z0 spot"] : []) + ["z0 on-demand"])
         #expect(runs.last.map { Int($0[3])! - Int($0[2])! } ?? 0 >= 43200)
         #expect(response.standardOutput.contains("All jobs finished."))
     }

@@ -71,7 +71,9 @@ struct KarpenterPlanTests {
         ] as [(String, [String])])
     func warnings(pool: String, codes: [String]) {
         let pod = Plan.consumer("p", Self.gpu, metadata: Plan.ownedBy("Job/j"))
-        let plan = Plan([Plan.machine(""), pod], configuration: "pools: [{name: p, instanceTypes: [\(pool)}]")
+        let plan = Plan(
+            [Plan.machine(""), pod],
+            configuration: "capacity: {jobsResume: true}\npools: [{name: p, instanceTypes: [\(pool)}]")
         #expect(plan.warnings.filter { $0.contains("Price") } == codes, "\(plan.table)")
     }
 }

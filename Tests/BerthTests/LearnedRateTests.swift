@@ -21,6 +21,7 @@ struct LearnedRateTests {
         let settings = """
             apiVersion: berth.dev/v1alpha1
             kind: BerthConfiguration
+            capacity: {trySpotOnce: true}
             pools: [{name: a100, instanceTypes: [p4d.24xlarge], zones: [us-east-1a, us-east-1b]}]
             """
         var request = PlanRun.Request(output: output)

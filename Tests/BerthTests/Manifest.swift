@@ -27,7 +27,7 @@ enum Manifest {
         """
     }
 
-    /// A pod that its Job replaces, so that spot is bought for it.
+    /// A pod that its Job replaces.
     static func jobPod(_ name: String, gpus: String, annotations: String = "{}") -> String {
         let owner = #"{"apiVersion":"batch/v1","kind":"Job","name":"\#(name)","uid":"\#(name)","controller":true}"#
         return self.pod(name, gpus: gpus, annotations: annotations + #","ownerReferences":[\#(owner)]"#)

@@ -65,7 +65,7 @@ struct PoolPurchaseTests {
 
     @Test("an estimated spot price is marked")
     func estimate() {
-        let pools = "pools: [{name: p, instanceTypes: [g6.xlarge], zones: [a]}]"
+        let pools = "capacity: {jobsResume: true}\npools: [{name: p, instanceTypes: [g6.xlarge], zones: [a]}]"
         #expect(self.plan([Manifest.jobPod("p", gpus: "1")], configuration: pools, PlanRun.Request()).contains("~0.41"))
     }
 

@@ -77,7 +77,8 @@ struct PricingTests {
         arguments: [
             ("", "The pod needs 1 new node for ~8.00 USD per hour."),
             ("berth.dev/run-time: 10h, berth.dev/checkpoint-every: 30m", "per hour, ~80.00 USD for 10.0 hours."),
-            ("berth.dev/run-time: 10h", "per hour, ~80.00 to 219.58 USD for 10.0 hours."),
+            ("berth.dev/run-time: 4h", "per hour, ~32.00 to 87.83 USD for 4.0 hours."),
+            ("berth.dev/run-time: 10h", "per hour, 219.58 USD for 10.0 hours."),
             ("berth.dev/run-time: 10h, berth.dev/checkpoint-every: 5h", "~80.00 to 219.58 USD for 10.0 hours."),
         ])
     func total(annotations: String, end: String) {
@@ -87,7 +88,7 @@ struct PricingTests {
 
     @Test(
         "a job without checkpoints that may be long gets a range for the month too, and no saving from a calm market",
-        arguments: ["berth.dev/run-time: 40h", ""])
+        arguments: ["berth.dev/run-time: 4h", ""])
     func monthlyRange(annotations: String) {
         let table = self.plan([Self.job(selecting: Self.type, annotations: annotations)]).standardOutput
         #expect(table.contains("~$5824.07 to $15985.16 per month"), "\(table)")

@@ -55,6 +55,7 @@ struct PurchasesTests {
             """
             apiVersion: berth.dev/v1alpha1
             kind: BerthConfiguration
+            capacity: {trySpotOnce: true}
             pools:
             - {name: gpus, instanceTypes: [p4d.24xlarge], zones: [x], maxNodes: 4\(more)}
             """, name: "berth.yaml")

@@ -89,7 +89,7 @@ struct ServicePlanTests {
                 Plan.pod("small-0", on: "a", gpus: 1, owner: "Job/small"),
                 Plan.pod("large-0", on: "b", gpus: 4, owner: "Job/large"),
             ],
-            configuration: (allResume ? "capacity: {lostWorkHours: 0.25}\n" : "")
+            configuration: (allResume ? "capacity: {jobsResume: true}\n" : "")
                 + "pools: [{name: gpu, instanceTypes: [g5.48xlarge], zones: [us-east-1a], capacityTypes: [on-demand], "
                 + "prices: [{instanceType: g5.48xlarge, capacityType: on-demand, usdPerHour: 16}]}]")
         #expect(plan.warnings.contains("JobKeepsMachine") != allResume, "\(plan.table)")

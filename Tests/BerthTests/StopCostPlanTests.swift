@@ -54,7 +54,26 @@ struct StopCostPlanTests {
     func sweep(retries: Int) {
         let job = Self.job("parallelism: 8, completions: 100, backoffLimit: \(retries),").replacing(
             "gpu: 8", with: "gpu: 1")
-        #expect(SmallPlan([job], configuration: Self.pools()).table.contains(" on-demand ") == (retries < 8))
+        let settings = Self.pools() + "\ncapacity: {trySpotOnce: true}"
+        #expect(SmallPlan([job], configuration: settings).table.contains(" on-demand ") == (retries < 8))
+    }
+
+    @Test(
+        "unsaved work takes the free node that lasts longest, and spot last",
+        arguments: [["a", "b", "c", "d"], ["a", "b", "c"], ["a", "b"]])
+    func doomedNodes(names: [String]) {
+        let claims = [("b", "1h"), ("c", "9h")].map { node, life in
+            "{apiVersion: karpenter.sh/v1, kind: NodeClaim, metadata: {name: \(node), creationTimestamp: '2026-11-23T20:00:00Z'}, "
+                + "spec: {expireAfter: \(life)}, status: {nodeName: \(node)}}"
+        }
+        let nodes = names.map { name in
+            "{apiVersion: v1, kind: Node, metadata: {name: \(name), labels: {karpenter.sh/capacity-type: \(name == "a" ? "spot" : "on-demand")}}, "
+                + "status: {allocatable: {cpu: 96, memory: 1Ti, pods: 110, nvidia.com/gpu: 8}}}"
+        }
+        let text = PlanRun(request: .init(output: .json, atSeconds: 1_795_464_000)).respond(to: [
+            Manifest.file((nodes + claims + [Self.job("")]).joined(separator: "\n---\n"), name: "a.yaml")
+        ]).standardOutput
+        #expect(text.contains("\"node\":\"\(names[names.count - 1])\""), "\(text)")
     }
 
     @Test("a job that has just begun is a cheaper victim than one that saves once a day")

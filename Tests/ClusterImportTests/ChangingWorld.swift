@@ -109,6 +109,7 @@ struct ChangingWorld {
             "volumeBindingMode: \(self.pick(["Immediate", "WaitForFirstConsumer", "WaitForFirstConsumer"])), "
                 + "provisioner: \(self.pick(["csidriver0", "csidriver1", "kubernetes.io/no-provisioner"]))"
         case .csiNode: "spec: {drivers: [{name: csidriver\(self.number(0...1)), allocatable: {count: \(number)}}]}"
+        case .nodeClaim: "spec: {expireAfter: \(number + 1)h}, status: {nodeName: node\(self.number(0...3))}"
         case .nodeResourceTopology:
             "topologyPolicies: [\(self.pick(["None", "Restricted"]))], zones: [{name: node-0, type: Node, "
                 + "resources: [{name: nvidia.com/gpu, capacity: 4, allocatable: 4, available: \(number)}]}]"

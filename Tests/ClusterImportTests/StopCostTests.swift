@@ -19,7 +19,7 @@ struct StopCostTests {
         var testDescription: String { "\(self.owner) \(self.labels) \(self.spec ?? "")" }
 
         func cluster(
-            annotations: String = "", podSpec: String = "", assumesCheckpoints: Bool = false
+            annotations: String = "", podSpec: String = "", jobsResume: Bool = false
         ) -> ImportedCluster {
             let type = "apiVersion: " + self.owner.replacing(" ", with: ", kind: ")
             let pod = ManifestImport.pod(
@@ -27,7 +27,7 @@ struct StopCostTests {
                 metadata: self.owner.isEmpty ? "" : "ownerReferences: [{\(type), name: o, controller: true}]")
             let owner = self.spec.map { "{\(type), metadata: {name: o, uid: o}, spec: {\($0)}}" }
             var configuration = BerthConfiguration()
-            configuration.capacity.assumesCheckpoints = assumesCheckpoints
+            configuration.capacity.jobsResume = jobsResume
             return ManifestImport.cluster(ManifestImport.node(), pod, owner ?? "", configuration: configuration)
         }
     }
@@ -73,10 +73,19 @@ struct StopCostTests {
         }
     }
 
-    @Test("lostWorkHours says that all work resumes which is known to be recreated", arguments: cases)
+    @Test(
+        "lostWorkHours alone is refused with both choices",
+        arguments: ["", ", jobsResume: true", ", jobsResume: false"])
+    func ambiguousSetting(choice: String) {
+        let read = BerthConfiguration.read("capacity: {lostWorkHours: 0.25\(choice)}", file: "f")
+        #expect(read.findings.map { $0.expected.contains("`jobsResume: false`") } == (choice.isEmpty ? [true] : []))
+        #expect(read.configuration.capacity.jobsResume == choice.hasSuffix("true"))
+    }
+
+    @Test("jobsResume says that all work resumes which is known to be recreated", arguments: cases)
     func setting(input: Case) {
         let expected = input.kind == .repeats ? .resumes : input.kind
-        #expect(input.cluster(assumesCheckpoints: true).pod("p")?.stopCost.kind == expected)
+        #expect(input.cluster(jobsResume: true).pod("p")?.stopCost.kind == expected)
     }
 
     @Test(

@@ -15,6 +15,7 @@ struct BillTests {
     private func autoscaled(_ pods: PodState..., pool: PoolSettings? = .gpus) -> Story {
         var story = Story()
         story.settings.pools = pool.map { [$0] } ?? []
+        story.settings.capacity.triesSpotOnce = true
         for pod in pods {
             let node = "for-\(pod.key.name)"
             story.addMachine(node, from: 200, to: 800 + 2 * Self.hour)
@@ -32,6 +33,13 @@ struct BillTests {
     /// In hours of one machine on demand, without those of booting and of waiting for the scale-down.
     private func hours(_ comparison: Comparison, _ key: String) -> [Double?] {
         comparison[key].map { $0.map { ($0 / 8 * 2).rounded(.down) / 2 } }
+    }
+
+    @Test("the note says what checkpoints would save")
+    func unsavedWork() throws {
+        var story = self.autoscaled(self.job("a"), self.job("b"))
+        story.settings.capacity.triesSpotOnce = false
+        #expect(try story.comparison().billNote?.contains("would let 2 jobs use spot, and save up to 1") == true)
     }
 
     @Test("packing saves a machine on demand, and spot saves more", arguments: [true, false])

@@ -121,6 +121,7 @@ struct BackgroundTests {
     mutating func preemptsFromBacklog() throws {
         var urgent = Self.pod("urgent", 8)
         urgent.state.priority = 9
+        urgent.state.replica = Replica(service: ServiceKey(namespace: "ml", name: "s"), isReady: false)
         func budget(_ allowed: Int) -> Event {
             .budgetsChanged([
                 DisruptionBudget(namespace: "ml", name: "b", selector: LabelSelector([]), disruptionsAllowed: allowed)
@@ -146,6 +147,7 @@ struct BackgroundTests {
         for name in ["first", "second"] {
             var urgent = Self.pod(name, 8)
             urgent.state.priority = 9
+            urgent.state.replica = Replica(service: ServiceKey(namespace: "ml", name: "s"), isReady: false)
             self.world.apply(.podChanged(urgent))
             for case .evict(let victim, _) in self.world.actions.map(\.kind) { victims.insert(victim.key) }
         }

@@ -271,7 +271,8 @@ struct ConsolidationTests {
             .budgetsChanged([.init(namespace: "ml", name: "x", selector: .init([]), disruptionsAllowed: allowed)]))
         Self.settle(&world)
         #expect(Self.evicted(world) == ["a off m1"])
-        world.apply(.podChanged(Self.pod("urgent", 8, on: nil) { $0.priority = 9 }))
+        let replica = Replica(service: ServiceKey(namespace: "ml", name: "s"), isReady: false)
+        world.apply(.podChanged(Self.pod("urgent", 8, on: nil) { ($0.priority, $0.replica) = (9, replica) }))
         world.pass(1000)
         let preempts = world.actions.contains { if case .evict(_, .preempted) = $0.kind { true } else { false } }
         #expect(preempts == (allowed == 2))

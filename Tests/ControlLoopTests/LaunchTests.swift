@@ -126,9 +126,10 @@ struct LaunchTests {
                 state: .gpu(name, count: count, on: node, priority: priority), uid: name, version: 1,
                 mechanism: node == nil ? .gate : .scheduler)
         }
-        let pods = [
+        var pods = [
             pod("low", count: 4, on: "n1"), pod("high", count: 8, priority: 9), pod("small", count: 4),
         ]
+        pods[0].state.stopCost.hasConsent = true
         let world = CapacityWorld(nodes: [.gpu("n1", count: 8)], pods: pods)
         #expect(world.actions.contains { if case .evict = $0.kind { true } else { false } })
         #expect(world.briefs == ["record t-1 1 in a launching []"])

@@ -34,7 +34,7 @@ struct HoldMemoryObjectTests {
             memory.history.pauses[.init(of: workload, from: .offSpot)] = 4
         }
         var losses = WorkHistory.Losses(atSeconds: 2)
-        (losses.evictionCount, losses.lostRuns, losses.waitingSinceSeconds) = (3, .init(count: 2, seconds: 60), 1)
+        (losses.evictionCount, losses.hasLostRun, losses.waitingSinceSeconds) = (3, true, 1)
         memory.history.inherited[PodKey(namespace: "ml", name: "p")] = losses
         memory.history.expected[ControllerKey(namespace: "ml", name: "p")] = [losses, .init(atSeconds: 5)]
         #expect(try Self.read(["data": HoldMemoryObject.data(of: memory)]) == memory)

@@ -75,6 +75,7 @@ struct SnapshotChangesTests {
         "unreportedDevices": { $0.unreportedDevices = .nvidiaGPU },
         "isHiddenFromKarpenter": { $0.isHiddenFromKarpenter = true },
         "drainSeconds": { $0.drainSeconds = 1 },
+        "expirySeconds": { $0.expirySeconds = 1 },
         "emptyResources": { $0.emptyResources = [.nvidiaGPU] },
         "claimableDevices": {
             $0.claimableDevices = DeviceInventory(devices: [ClaimableDevice(driver: "gpu.nvidia.com", name: "gpu-0")])

@@ -98,7 +98,7 @@ provisioningRequests: auto
 clusterAPI: auto
 # Rights to allocate the devices of `ownedDeviceDrivers`.
 allocateDevices: auto
-# The right to suspend Jobs, so that those with few retries can borrow under `queue.guarantees`, and give up their nodes if they cannot start. `auto` grants it.
+# The right to suspend Jobs, so that those with few retries survive a preemption, can borrow under `queue.guarantees`, and give up their nodes if they cannot start. `auto` grants it.
 suspendJobs: auto
 # The right to delete pods, so that services with a disruption budget can borrow under `queue.guarantees`.
 passBudgets: auto

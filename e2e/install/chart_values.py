@@ -123,20 +123,22 @@ class Checks:
         manual = re.findall(r"```yaml\n(.*?)```", pathlib.Path("docs/reference/configuration.md").read_text(), re.S)[-1]
         example = helm.values_from_yaml(manual)
         valid = [example, {"pools": "auto"}, {"queue": {"order": "FAIR", "moves": ""}, "health": {"repair": "on"}},
-                 pools(NODE_CLAIMS, CLUSTER_API, REQUESTS), pools(FLEET) | AWS,
+                 pools(NODE_CLAIMS, CLUSTER_API, REQUESTS, maxNodes=4), pools(FLEET, maxUSDPerHour=9) | AWS,
+                 pools(NODE_CLAIMS) | {"capacity": {"maxUSDPerMonth": 900}},
                  pools(bootSeconds="5m", maxUSDPerHour="$20", minNodes="2", maxNodes="1e1"), pools(maxNodes=0)]
         invalid = [
             {"queue": {"ordr": "fair"}}, {"queue": {"order": "fast"}}, {"pools": "all"}, {"kind": "Other"},
             {"health": {"faultLimitPercent": 101}}, {"health": {"signals": [{"label": "a", "status": "True"}]}},
-            {"queue": {"moves": "enabled", "reservations": "Never"}}, pools({}), pools(FLEET),
+            {"queue": {"moves": "enabled", "reservations": "Never"}}, pools({}), pools(FLEET, maxNodes=4),
             {"queue": {"guarantees": {"a": 8}, "ownerLabel": "team"}},
+            pools(NODE_CLAIMS), {"capacity": {"lostWorkHours": 1}},
             pools(NODE_CLAIMS | CLUSTER_API), pools(None, None, name="twice"), pools(minNodes=3, maxNodes=2),
             pools(warmNodes=1, maxNodes=0), pools(zones=[]), pools(bootSeconds="5Gi")]
         wrong = [one for one in valid + invalid
                  if not self.is_refused(one) == bool(refusals(self.berth, json.dumps(one))) == (one in invalid)]
         self.check("Helm and the controller agree on valid and invalid configurations", not wrong, wrong)
         parts = [{key: value} | (AWS if key == "pools" else {}) for key, value in example.items() if key != "catalog"]
-        cases = [one for part in [*parts, pools(NODE_CLAIMS), pools(CLUSTER_API), pools(REQUESTS)]
+        cases = [one for part in [*parts, pools(NODE_CLAIMS, maxNodes=4), pools(CLUSTER_API), pools(REQUESTS)]
                  for one in mutations(part) if isinstance(one, dict)]
         wrong = [one for one in cases if self.is_refused(one) != bool(refusals(self.berth, json.dumps(one)))]
         self.check(f"and on {len(cases)} changes of the manual's example", not wrong, f"{len(wrong)}: {wrong}")
@@ -147,10 +149,10 @@ class Checks:
         cases: list[tuple[Json, Json, set[str]]] = [
             ({}, {}, set()),
             (pools(), {}, set()),
-            (pools(NODE_CLAIMS), {}, set()),
-            (pools(NODE_CLAIMS), buy, {"buyNodes", "nodeClaims"}),
+            (pools(NODE_CLAIMS, maxNodes=4), {}, set()),
+            (pools(NODE_CLAIMS, maxNodes=4), buy, {"buyNodes", "nodeClaims"}),
             (pools(None, CLUSTER_API, REQUESTS), buy, providers - {"nodeClaims"}),
-            (pools(FLEET) | AWS, buy, {"buyNodes"}),
+            (pools(FLEET, maxNodes=4) | AWS, buy, {"buyNodes"}),
             ({"pools": "auto"}, buy, providers),
             ({"pools": "auto"}, {"buyNodes": True, "clusterAPI": False}, providers - {"clusterAPI"}),
             ({"pools": "auto"}, {"buyNodes": False}, set()),
@@ -167,7 +169,7 @@ class Checks:
                    any(rule["resources"] == ["jobs"] and "patch" in rule["verbs"] for rule in rules), rules)
         shown = ["ClusterRoleBinding/berth-free-gpus" in self.render(one) for one in ({}, {"freeGPUsReaders": []})]
         self.check("the free GPUs can be hidden", shown == [True, False], shown)
-        policy = self.render({"configuration": pools(FLEET) | AWS} | buy)["NetworkPolicy/berth"]
+        policy = self.render({"configuration": pools(FLEET, maxNodes=4) | AWS} | buy)["NetworkPolicy/berth"]
         self.check("so does the way to AWS's credentials", "ipBlock" in json.dumps(policy))
         objects = self.render({"configuration": {"pools": "auto", "ownedDeviceDrivers": ["a"]}, "dryRun": True} | buy)
         verbs = {verb for role in RIGHTS.values() for rule in objects.get(f"ClusterRole/{role}", {}).get("rules", [])
@@ -271,7 +273,7 @@ class Checks:
             return rights(parsed({".yaml": self.cluster.upgrade(self.path, "berth", values, **options)["manifest"]}))
 
         # A dry run has no uninstaller, which no kubelet would run here.
-        values = {"configuration": pools(NODE_CLAIMS), "dryRun": True}
+        values = {"configuration": pools(NODE_CLAIMS, maxNodes=4), "dryRun": True}
         self.cluster.install(self.path, "berth", values | {"buyNodes": False}, create_namespace=True)
         try:
             self.check("an upgrade with --reuse-values adds no right", not upgrade({}, reuse_values=True))
@@ -280,7 +282,7 @@ class Checks:
             self.check("the notes name the value that does", "needs rights" in notes["berth/templates/NOTES.txt"])
             bought = {"buyNodes", "nodeClaims"}
             self.check("buyNodes brings the provider's rights", upgrade(values | {"buyNodes": True}) == bought)
-            more = {"configuration": pools(NODE_CLAIMS, CLUSTER_API), "buyNodes": True}
+            more = {"configuration": pools(NODE_CLAIMS, CLUSTER_API, maxNodes=4), "buyNodes": True}
             self.check("a new provider brings its own", upgrade(values | more) == bought | {"clusterAPI"})
         finally:
             self.cluster.uninstall("berth")

@@ -1,3 +1,4 @@
+import ClusterHistory
 import CommandIO
 import PlanReport
 import SchedulingModel
@@ -39,7 +40,8 @@ extension Comparison {
                     + "remove the others."
         }
         let gap = self.onDemand.flatMap(self.shortfall).map { _ in "The pools cannot run all this work on demand." }
-        let sentences = [self.market, self.shortfall(of: self.berth) == nil ? gap : nil].compactMap(\.self)
+        let sentences = [self.market, self.unsavedWork, self.shortfall(of: self.berth) == nil ? gap : nil].compactMap(
+            \.self)
         return sentences.isEmpty ? nil : sentences.joined(separator: " ")
     }
 
@@ -56,6 +58,27 @@ extension Comparison {
         let evicted = AmountText.count(onDemand.evictedCount, "job")
         return "The figures below are with spot."
             + (onDemand.evictedCount == self.evictedCount ? "" : " Without it, Berth would have evicted \(evicted).")
+    }
+
+    /// What the machines on demand would cost less as spot, if some jobs stay off spot for their unsaved work.
+    private var unsavedWork: String? {
+        let count: Int = self.work.jobs.count { self.work.templates[$0.pods[0].shapeIndex].outlastsSpot }
+        let offerings: [NodeOffering] = self.work.autoscaling.pools.flatMap(\.offerings).filter {
+            $0.key.capacityType == .spot
+        }
+        let spotPrices: [String: Int64] = Dictionary(
+            offerings.map { ($0.key.instanceType, $0.pricePerHourMicroUSD) }, uniquingKeysWith: min)
+        let dollars: Double = self.berth.schedule.machines.reduce(0) { sum, machine in
+            guard machine.offering.key.capacityType == .onDemand,
+                let spot = spotPrices[machine.offering.key.instanceType]
+            else { return sum }
+            let seconds: Double = Double((machine.launchSeconds..<machine.endSeconds).clamped(to: self.work.span).count)
+            return sum + seconds / 3600 * Double(max(0, machine.offering.pricePerHourMicroUSD - spot)) / 1e6
+        }
+        guard count > 0, dollars >= 1 else { return nil }
+        return
+            "Checkpoints, or a stated run time of at most four hours, would let \(AmountText.count(count, "job")) use spot, "
+            + "and save up to \(NumberText.number(dollars, 0)) USD."
     }
 
     private var market: String? {

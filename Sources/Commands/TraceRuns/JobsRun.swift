@@ -71,7 +71,7 @@ package struct JobsRun {
                 configuration: ControlLoopConfiguration(replaying: settings))
             if let takeBackSeconds { setup.configuration.planner.queue.takeBackSeconds = takeBackSeconds }
             setup.declaresRunTimes = self.declaresRunTimes
-            setup.assumesCheckpoints = settings.capacity.assumesCheckpoints
+            setup.jobsResume = settings.capacity.jobsResume
             setup.topologyWait = self.topologyWait
             setup.spreadSlowdown = self.spreadSlowdown ?? (self.nodeListFile == nil ? 0 : 0.1)
             if let spotFolder {

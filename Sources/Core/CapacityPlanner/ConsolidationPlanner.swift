@@ -12,10 +12,7 @@ public struct ConsolidationPlanner: Sendable {
     public var emptyDelaySeconds: Int64 = 300
     /// The period over which savings are counted, in hours: as long as the cluster is expected to stay the same.
     public var savingHours = 4.0
-    /// The work that a moved pod loses, in hours, unless its `StopCost` says more.
-    public var lostWorkHours = 0.25
-    /// The time until a moved pod works again, in hours.
-    package var restartHours = 0.0
+    package var stopPrices: StopPrices = StopPrices()
     /// Whether pods may be moved together, as far as the `Limits` do not say.
     package var mayMove: @Sendable ([PodState]) -> Bool = { _ in true }
     /// The prices of the nodes that are given up once they are empty, in millionths of a dollar per hour.
@@ -141,7 +138,8 @@ public struct ConsolidationPlanner: Sendable {
         guard self.mayMove(pods) else { return 0 }
         let node: NodeState = snapshot.nodeIndex(of: name).map { snapshot.nodes[$0] } ?? NodeState(name: name)
         let work: MovedWork = MovedWork(pods: pods, nowSeconds: now)
-        let lostHours: Double = work.lostHours(usually: self.lostWorkHours) + self.restartHours + work.backOffHours
+        let lostHours: Double =
+            work.lostHours(self.stopPrices) + Double(self.stopPrices.restartSeconds) / 3600 + work.backOffHours
         let share: Double = Self.share(of: pods, on: node)
         let kept: Lifetime = Lifetime(of: pods.filter { $0.node == name }, within: self.savingHours, atSeconds: now)
         let gain: Double = kept.hours - lostHours * share

@@ -7,7 +7,17 @@ public struct InterruptionModel: Hashable, Sendable {
     /// The hours from the interruption until work continues: notice, purchase, boot, and loading the checkpoint.
     public var restartHours = 0.2
 
+    /// Whether work that repeats and states no run time may use spot until it has lost a run.
+    package var triesSpotOnce: Bool = false
+
     public init() {}
+
+    package var stopPrices: StopPrices {
+        var prices: StopPrices = StopPrices()
+        prices.usualLossSeconds = Int64((self.lostWorkHours * 3600).rounded())
+        prices.restartSeconds = Int64((self.restartHours * 3600).rounded())
+        return prices
+    }
 
     /// The expected cost per hour of `count` nodes, in millionths of a dollar. If the nodes work together, all of them
     /// lose their work when one is interrupted.

@@ -6,20 +6,16 @@ struct MovedWork {
     /// Seconds since 1970.
     let nowSeconds: Int64
 
-    /// The most work that one of the pods loses. Infinite unless all resume or serve: to save money, Berth neither ends
-    /// work nor has it repeated.
-    ///
-    /// - Parameter usual: For pods that state no time between checkpoints.
-    func lostHours(usually usual: Double) -> Double {
-        self.pods.map { pod -> Double in
-            let run = self.hoursRun(by: pod)
-            switch pod.stopCost.kind {
-            case .ends, .repeats: return .infinity
-            case .serves, .resumes:
-                guard let interval = Self.checkpointHours(of: pod.stopCost) else { return usual }
-                return max(interval / 2, run < interval ? run : 0)
-            }
-        }.max() ?? usual
+    /// The work that the pods lose. A move is optional, so it does not count on its notice. Infinite unless all resume or
+    /// serve: to save money, Berth neither ends work nor has it repeated.
+    func lostHours(_ prices: StopPrices) -> Double {
+        guard self.pods.allSatisfy({ $0.stopCost.kind <= .resumes }) else { return .infinity }
+        return Double(prices.lostSeconds(of: self.pods, withNotice: false, atSeconds: self.nowSeconds)) / 3600
+    }
+
+    /// The most that a later interruption loses.
+    func laterLossHours(_ prices: StopPrices) -> Double {
+        Double(prices.lostSeconds(of: self.pods, withNotice: false, atSeconds: 0)) / 3600
     }
 
     /// How long the pods' Jobs wait before they create new pods.
@@ -35,12 +31,6 @@ struct MovedWork {
             }
             return pod.runTime.isService ? .infinity : 2 * self.hoursRun(by: pod)
         }.max() ?? 0
-    }
-
-    /// The optimiser of Swift 6.3.1 crashes if this is inlined.
-    @inline(never)
-    private static func checkpointHours(of cost: StopCost) -> Double? {
-        cost.checkpointSeconds.map { Double($0) / 3600 }
     }
 
     private func hoursRun(by pod: PodState) -> Double {

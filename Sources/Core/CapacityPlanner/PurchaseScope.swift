@@ -46,7 +46,7 @@ struct PurchaseScopes {
         var scope = PurchaseScope(avoidsSpot: states.contains(where: \.isAnchor) || self.spotRule.avoidsSpot(states))
         scope.needsNoAccelerator = self.sparesAccelerators && !states.contains(where: \.justifiesAccelerators)
         scope.isSeenByAutoscaler = states.allSatisfy { self.seenByAutoscaler.contains($0.key) }
-        guard !self.lifetimes.isEmpty, let longest = states.compactMap(\.knownRunSeconds).max(),
+        guard !self.lifetimes.isEmpty, let longest = states.compactMap(\.wantedSeconds).max(),
             let tooShort = self.lifetimes.last(where: { $0 < longest })
         else { return scope }
         // If no machine lives long enough, the work runs on one that does not, and is interrupted with notice.
@@ -80,7 +80,8 @@ extension PodState {
             || self.constraints.nodeSelector[NodePool.label] != nil
     }
 
-    fileprivate var knownRunSeconds: Int64? {
+    fileprivate var wantedSeconds: Int64? {
         self.runTime.estimateSeconds ?? self.deadline?.runSeconds ?? self.runTime.limitSeconds
+            ?? (self.isUnsaved || self.replica?.isOnly == true ? Self.horizonSeconds : nil)
     }
 }

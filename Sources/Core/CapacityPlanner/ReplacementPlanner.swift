@@ -110,7 +110,7 @@ public struct ReplacementPlanner: Sendable {
         guard hours.lost < .infinity else { return [] }
         let spotRule = SpotRule(pools: pools, interruptions: self.interruptions)
         let avoidsSpot = Dictionary(grouping: workload.pods, by: \.controller).values.contains {
-            spotRule.successorsAvoidSpot($0, atSeconds: now)
+            spotRule.successorsAvoidSpot($0)
         }
         let end = now.addingSaturated(Int64(self.savingHours * 3600))
         var (offers, parts): ([(offer: Offer, cost: Double)], [Offer]) = ([], [])
@@ -177,11 +177,11 @@ public struct ReplacementPlanner: Sendable {
     }
 
     private func hours(of workload: Workload, atSeconds now: Int64) -> Hours {
-        let (work, usual) = (MovedWork(pods: workload.pods, nowSeconds: now), self.interruptions.lostWorkHours)
-        let lost = work.lostHours(usually: usual)
+        let (work, prices) = (MovedWork(pods: workload.pods, nowSeconds: now), self.interruptions.stopPrices)
+        let lost = work.lostHours(prices)
         return Hours(
             remaining: min(work.remainingHours, self.savingHours), lost: lost, backOff: work.backOffHours,
-            furtherRisk: max(0, lost - usual))
+            furtherRisk: max(0, work.laterLossHours(prices) - self.interruptions.lostWorkHours))
     }
 
     /// As many nodes as the devices of the replaced ones' pods need.

@@ -4,8 +4,8 @@ package import SchedulingModel
 ///
 /// | the work | stays off spot |
 /// |---|---|
-/// | ends | unless it states a short run time |
-/// | repeats | once its lost runs have cost more than such a run saves, or if its stated run time would cost more there |
+/// | ends | unless it states an hour or less |
+/// | repeats | unless it states four hours or less, has its one try, or can get nothing else |
 /// | resumes, or is relaunched | if the time between its checkpoints would cost more there |
 /// | serves | with one replica, while the market reclaims machines |
 ///
@@ -24,32 +24,24 @@ package final class SpotRule {
         self.hasChoice = types.contains(.spot) && types.contains(.onDemand)
     }
 
-    /// A quick test. If it is false for all members, `avoidsSpot` is false.
-    package static func concerns(_ pod: PodState) -> Bool {
-        if pod.stopCost.endsWithNode {
-            let isShort: Bool = pod.runTime.statedSeconds ?? .max <= UnsavedWork.shortSeconds
-            return !isShort
-        }
-        return pod.stopCost.lostRuns.count > 0 || UnsavedWork(of: pod).isLong
-    }
-
     /// - Parameter pods: One pod, or the members of a gang.
-    /// - Complexity: Linear in the offerings, for the first workload of each size that the rule `concerns`.
+    /// - Complexity: Linear in the offerings, for the first workload of each size that is unsaved or saves seldom.
     package func avoidsSpot(_ pods: [PodState]) -> Bool {
-        guard self.hasChoice, case let risky = pods.filter(Self.concerns), !risky.isEmpty else { return false }
-        let offers = self.offers(for: pods)
-        guard let steady = offers.filter({ !$0.isSpot }).map(\.price).min() else { return false }
-        if risky.contains(where: \.stopCost.endsWithNode) { return true }
-        let lost = risky.map(\.stopCost.lostRuns).max { $0.seconds < $1.seconds } ?? StopCost.LostRuns()
-        let lostHours = Double(lost.seconds) / 3600 + Double(lost.count) * self.interruptions.restartHours
-        let runHours = Double(max(UnsavedWork.shortSeconds, Int64(lost.seconds) / Int64(max(1, lost.count)))) / 3600
-        return offers.filter(\.isSpot).allSatisfy { spot in
-            spot.price * lostHours >= (steady - spot.price) * runHours || Self.cost(of: risky, on: spot) >= steady
+        guard self.hasChoice else { return false }
+        let isExcused: Bool = pods.contains { $0.stopCost.acceptsSpot }
+        let hasTry: Bool = self.interruptions.triesSpotOnce && !pods.contains { $0.stopCost.hasLostRun }
+        let isUnsaved: Bool = pods.contains {
+            $0.outlastsSpot && ($0.stopCost.endsWithNode || !isExcused && !(hasTry && $0.runTime.statedSeconds == nil))
         }
+        let seldom: [PodState] = pods.filter { !$0.isUnsaved && UnsavedWork(of: $0).isLong }
+        guard isUnsaved || !seldom.isEmpty, case let offers = self.offers(for: pods),
+            let steady = offers.filter({ !$0.isSpot }).map(\.price).min()
+        else { return false }
+        return isUnsaved || offers.filter(\.isSpot).allSatisfy { Self.cost(of: seldom, on: $0) >= steady }
     }
 
     /// The same for the successors of running pods, if these stopped now.
-    package func successorsAvoidSpot(_ pods: [PodState], atSeconds now: Int64) -> Bool {
+    package func successorsAvoidSpot(_ pods: [PodState]) -> Bool {
         guard self.hasChoice else { return false }
         var losses = JobLosses(leaving: [])
         for pod in pods { losses.add(pod) }
@@ -58,9 +50,7 @@ package final class SpotRule {
             pods.map { state in
                 var pod = state
                 if isLastTry { pod.stopCost.sharedCause = .noRetries }
-                if pod.stopCost.kind == .repeats {
-                    pod.stopCost.lostRuns.add(seconds: pod.secondsRun(atSeconds: now) ?? 0)
-                }
+                if pod.stopCost.kind == .repeats { pod.stopCost.hasLostRun = true }
                 return pod
             })
     }

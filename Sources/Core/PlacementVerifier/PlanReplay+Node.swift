@@ -51,7 +51,7 @@ extension PlanReplay {
 
     static func allows(_ constraints: SchedulingConstraints, _ node: NodeState) -> Bool {
         !(constraints.avoidsSpot && node.isSpot) && !(constraints.avoidsPaidNodes && node.isBeyondMonthlyLimit)
-            && Self.specAllows(constraints, node)
+            && node.lastSeconds >= constraints.leastEndSeconds && Self.specAllows(constraints, node)
     }
 
     /// Whether the node matches nodeSelector and required node affinity.

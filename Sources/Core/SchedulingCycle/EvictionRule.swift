@@ -15,6 +15,8 @@ struct EvictionRule {
     let owner: String
     /// Whether the workload evicts no guaranteed work of other teams. See `PodState.isOutsideGuarantees`.
     let sparesGuarantees: Bool
+    /// See `PodState.waitsForCheckpoints`.
+    let givesNotice: Bool
     /// The most expensive stop that a fix may propose.
     private var dearestStop = StopCost.Kind.ends
     private let lowestPriority: Int32
@@ -25,6 +27,7 @@ struct EvictionRule {
     init(for pod: PodState, _ rules: QueueRules) {
         self.rules = rules
         self.mayPreempt = pod.mayPreempt
+        self.givesNotice = pod.waitsForCheckpoints
         self.lowestPriority = pod.priority
         self.movablePriority = .max
         let hasGuarantees: Bool = !rules.policy.guarantees.isEmpty
@@ -37,6 +40,7 @@ struct EvictionRule {
         let priorities = members.map { pods[$0].priority }
         self.rules = rules
         self.mayPreempt = members.allSatisfy { pods[$0].mayPreempt }
+        self.givesNotice = members.first.map { pods[$0].waitsForCheckpoints } ?? true
         self.lowestPriority = priorities.min() ?? 0
         self.movablePriority = priorities.max() ?? 0
         let first: Int? = rules.policy.guarantees.isEmpty ? nil : members.first
@@ -85,7 +89,7 @@ struct EvictionRule {
     func mayEvict(_ pod: PodState) -> Bool {
         self.outranks(pod.priority)
             && (pod.isTerminating
-                || pod.victimKind <= self.dearestStop && Self.isPossibleVictim(pod, self.rules)
+                || pod.stopCost.kind <= self.dearestStop && Self.isPossibleVictim(pod, self.rules)
                     && !self.mayBeGuaranteed(pod))
     }
 
@@ -101,7 +105,7 @@ struct EvictionRule {
 
     /// Whether a fix may propose to move the pod to another node. A gang moves no pod of a higher priority.
     func mayMove(_ pod: PodState, _ ledger: EvictionLedger) -> Bool {
-        !pod.isTerminating && pod.priority <= self.movablePriority && pod.victimKind <= self.dearestStop
+        !pod.isTerminating && pod.priority <= self.movablePriority && pod.stopCost.kind <= self.dearestStop
             && !self.rules.isPreemptedRepeatedly(pod) && ledger.obstacle(to: [pod], for: .advice) == nil
     }
 
@@ -113,7 +117,7 @@ struct EvictionRule {
             !$0.isTerminating
         }
         var stricter = self
-        switch stopped.map(\.victimKind).max() {
+        switch stopped.map(\.stopCost.kind).max() {
         case .ends?: stricter.dearestStop = .repeats
         case .repeats?: stricter.dearestStop = .resumes
         case .resumes?, .serves?, nil: return fix

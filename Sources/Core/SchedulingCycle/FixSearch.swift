@@ -203,7 +203,7 @@ struct FixSearch {
         for node in candidates {
             let lower = self.victims(on: node) { rule.mayEvict(self.snapshot.pods[$0]) }
             guard let needed = self.smallestRelease(lower, lettingIn: pod, on: node) else { continue }
-            let cost = (self.repeatedWork(of: needed), needed.count)
+            let cost = (self.price(of: needed), needed.count)
             if best.map({ cost < $0.cost }) ?? true { best = (needed, node, cost) }
         }
         guard let best else { return nil }
@@ -256,10 +256,13 @@ struct FixSearch {
         return needed.isEmpty ? nil : needed
     }
 
-    /// The device seconds that these pods would repeat. The loss of local data counts as more than any.
-    private func repeatedWork(of pods: [Int]) -> Int64 {
+    /// The price of stopping these pods by hand. The loss of local data counts as more than any.
+    private func price(of pods: [Int]) -> Int64 {
         pods.map { self.snapshot.pods[$0] }.reduce(0) { sum, pod in
-            pod.stopCost.hasLocalData ? .max : sum.addingSaturated(pod.repeatedWork(atSeconds: self.rules.now))
+            pod.stopCost.hasLocalData
+                ? .max
+                : sum.addingSaturated(
+                    self.rules.stopPrices.price(of: [pod], withNotice: false, atSeconds: self.rules.now))
         }
     }
 
@@ -278,7 +281,7 @@ struct FixSearch {
             guard let needed = self.smallestRelease(movable, lettingIn: pod, on: node) else { continue }
             if needed.count <= Self.moveLimit { moves.append((needed, node)) }
         }
-        let costs = moves.indices.map { (self.repeatedWork(of: moves[$0].pods), moves[$0].pods.count, $0) }
+        let costs = moves.indices.map { (self.price(of: moves[$0].pods), moves[$0].pods.count, $0) }
         for (_, _, move) in costs.sorted(by: <) {
             let node = moves[move].node
             guard let fix = self.move(pod, to: node, moves[move].pods),

@@ -24,8 +24,9 @@ public struct PlannerConfiguration: Hashable, Sendable {
     package var foreignPods: Set<PodKey> = []
     /// Those of them for which Berth preempts, by its own rules. For the others, a plan predicts kube-scheduler.
     package var extenderPods: Set<PodKey> = []
-    /// Only these pods, and gangs of them, may preempt work that would end; nil for all. See `Plan.deferredPreemptors`.
-    package var podsThatMayEndWork: Set<PodKey>?
+    package var stopPrices: StopPrices = StopPrices()
+    /// Nil without pools.
+    package var purchaseTerms: PurchaseTerms?
     /// The step limit of the gangs' searches for victims in one plan; single pods have eight times as many. A step is one
     /// trial placement; a gang counts as twenty. One search gets at most an eighth. See `Plan.summary.searchLimitReached`.
     public var preemptionStepLimit = 40_000
@@ -36,6 +37,18 @@ public struct PlannerConfiguration: Hashable, Sendable {
     var recountsEachStep = true
 
     public init() {}
+}
+
+/// What a preemptor compares its victims with. See `Plan.deferredPreemptors`.
+package struct PurchaseTerms: Hashable, Sendable {
+    /// How long a new node takes.
+    let bootSeconds: Int64
+    /// The pods for which nothing can be bought, or whose node is late. They preempt at any price.
+    let podsDoneWaiting: Set<PodKey>
+
+    package init(bootSeconds: Int64, podsDoneWaiting: Set<PodKey>) {
+        (self.bootSeconds, self.podsDoneWaiting) = (bootSeconds, podsDoneWaiting)
+    }
 }
 
 /// How much a plan says about the work that waits. Each level includes those before it.

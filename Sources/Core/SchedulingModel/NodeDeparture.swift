@@ -1,6 +1,7 @@
 /// Why and when a node leaves the cluster. Times are seconds since 1970.
 ///
-/// Work that would outlast a departure tries other nodes first. Only a drain refuses such work. Work that resumes moves
+/// Work that would outlast a departure tries other nodes first, and unsaved work waits for a new one. Only a drain refuses such work for good.
+/// Work that resumes moves
 /// before a planned departure, and an end interrupts whatever still runs.
 package struct NodeDeparture: Hashable, Sendable {
     /// The annotation of a drain. Its value is `true` or a time.
@@ -45,6 +46,15 @@ extension NodeState {
         get { self.storage.fields.drainSeconds }
         set { self.ownStorage().fields.drainSeconds = newValue }
     }
+
+    /// When the node's NodeClaim expires. Plans take it for the node's end, but Karpenter may wait for protected pods.
+    package var expirySeconds: Int64? {
+        get { self.storage.fields.expirySeconds }
+        set { self.ownStorage().fields.expirySeconds = newValue }
+    }
+
+    /// The earlier of the node's end and its drain.
+    package var lastSeconds: Int64 { min(self.endSeconds ?? .max, self.drainSeconds ?? .max) }
 
     package var departure: NodeDeparture {
         NodeDeparture(drainSeconds: self.drainSeconds, isDrifted: self.isDrifted, endSeconds: self.endSeconds)

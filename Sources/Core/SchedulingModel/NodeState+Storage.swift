@@ -18,6 +18,7 @@ extension NodeState {
         var notReadySinceSeconds: Int64 = 0
         var endSeconds: Int64?
         var drainSeconds: Int64?
+        var expirySeconds: Int64?
         var reservedPorts: [HostPort] = []
         var volumeLimits: [String: Int] = [:]
         var declaredFeatures: Set<String> = []

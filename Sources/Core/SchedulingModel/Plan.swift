@@ -24,7 +24,7 @@ public struct Plan: Hashable, Sendable {
     package var reservations: [Reservation] = []
     /// The gangs that this plan starts in more racks than they need. Empty if Berth moves no pods.
     package var spreadGangs: [PodGroupKey] = []
-    /// Pods that could start by ending other work. They wait to see whether a node can be bought for them.
+    /// Pods that could start by stopping work that would lose more. They wait to see whether a node can be bought for them.
     package var deferredPreemptors: [PodKey] = []
     /// The reserved places that Berth is clearing, by preemption or by moves. Their pods need no other nodes.
     package var clearedPlaces: [Assignment] { self.reservations.filter(\.cause.isBeingCleared).flatMap(\.places) }

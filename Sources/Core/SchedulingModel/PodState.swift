@@ -319,6 +319,8 @@ public struct SchedulingConstraints: Hashable, Sendable {
     package var avoidsSpot = false
     /// Whether the pod stays off the nodes with `isBeyondMonthlyLimit`. Only the control loop sets this.
     package var avoidsPaidNodes: Bool = false
+    /// The pod stays off the nodes that end or are drained earlier. Only the control loop sets this.
+    package var leastEndSeconds: Int64 = .min
     /// The pod may start on a drained node only if the drain's time is not earlier. Only the control loop sets this.
     package var earliestDrainSeconds: Int64 = .max
     /// The pod's controller, if a `RefusalPause` concerns only its pods. Only the control loop sets this.
@@ -347,15 +349,16 @@ public struct SchedulingConstraints: Hashable, Sendable {
     /// Whether `selects` is true for every node.
     public var selectsEveryNode: Bool {
         self.nodeSelector.isEmpty && self.requiredNodeAffinity == nil && !self.avoidsSpot && !self.avoidsPaidNodes
+            && self.leastEndSeconds == .min
     }
 
     /// Whether the node's labels and name match nodeSelector and required node affinity.
     public func selects(_ node: NodeState) -> Bool {
         !(self.avoidsSpot && node.isSpot) && !(self.avoidsPaidNodes && node.isBeyondMonthlyLimit)
-            && self.selectsBySpec(node)
+            && (self.leastEndSeconds == .min || node.lastSeconds >= self.leastEndSeconds) && self.selectsBySpec(node)
     }
 
-    /// Leaves out `avoidsSpot` and `avoidsPaidNodes`. A topology spread must count the nodes that kube-scheduler counts.
+    /// Leaves out what the control loop adds. A topology spread must count the nodes that kube-scheduler counts.
     package func selectsBySpec(_ node: NodeState) -> Bool {
         self.nodeSelector.allSatisfy { node.labels[$0.key] == $0.value }
             && (self.requiredNodeAffinity?.matches(name: node.name, labels: node.labels) ?? true)

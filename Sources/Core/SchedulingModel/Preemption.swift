@@ -58,12 +58,12 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
     public var endedJobs = 0
     /// Added to `endedJobs` in comparisons: the victims of other owners whose work ends.
     package var endedPods = 0
-    /// The work that starts again from the beginning: devices times seconds. At least 1 if any victim repeats its work.
-    package var repeatedDeviceSeconds: Int64 = 0
+    /// See `StopPrices`. It is raised for victims that are to come later, such as those that were stopped again and again.
+    package var price: Int64 = 0
+    /// The longest time that a victim may take to leave.
+    package var graceSeconds: Int = 0
     /// The number of victims that are single pods or members of a gang that is evicted as a whole.
     public var evictedPods = 0
-    /// Added to `evictedPods` in comparisons: a victim that was preempted repeatedly counts as several.
-    package var extraWeight = 0
     /// The number of victims that are members above their gang's minimum, so that the gang keeps running.
     public var shrunkPods = 0
     /// The longest time that a victim's Job waits before it creates a new pod.
@@ -85,10 +85,10 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
         self.highestPriority = max(self.highestPriority, other.highestPriority)
         self.endedJobs += other.endedJobs
         self.endedPods += other.endedPods
-        self.repeatedDeviceSeconds = self.repeatedDeviceSeconds.addingSaturated(other.repeatedDeviceSeconds)
+        self.price = self.price.addingSaturated(other.price)
         self.checkpointSeconds += other.checkpointSeconds
         self.evictedPods += other.evictedPods
-        self.extraWeight += other.extraWeight
+        self.graceSeconds = max(self.graceSeconds, other.graceSeconds)
         self.shrunkPods += other.shrunkPods
         self.rankWeight += other.rankWeight
         self.jobWaitSeconds = max(self.jobWaitSeconds, other.jobWaitSeconds)
@@ -109,10 +109,10 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
             )
     }
 
-    private var harm: (Int, Int, Int64, Int, Int) {
+    private var harm: (Int, Int, Int64, Int, Int, Int) {
         (
-            self.highestPriority, self.endedJobs + self.endedPods, self.repeatedDeviceSeconds,
-            self.evictedPods + self.extraWeight, self.shrunkPods
+            self.highestPriority, self.endedJobs + self.endedPods, self.price,
+            self.graceSeconds, self.evictedPods, self.shrunkPods
         )
     }
 }

@@ -17,6 +17,9 @@ extension ControlLoopConfiguration {
         self.joinMillis = max(self.joinMillis, settings.joinSeconds * 1000)
         self.interruptions.lostWorkHours = settings.capacity.lostWorkHours
         self.interruptions.restartHours = settings.capacity.restartHours
+        self.interruptions.triesSpotOnce =
+            settings.capacity.triesSpotOnce ?? (settings.findsPools || settings.pools.isEmpty)
+        self.planner.stopPrices = self.interruptions.stopPrices
     }
 
     /// For a replay, which also needs the delays that the controller takes from its options.

@@ -15,8 +15,7 @@ extension WorkHistory {
                 var json: JSONTree = ["namespace": .string(namespace), "time": .integer(losses.stopSeconds)]
                 json[kind] = .string(name)
                 json["evictions"] = .integer(Int64(losses.evictionCount))
-                json["runs"] = .integer(Int64(losses.lostRuns.count))
-                json["seconds"] = .integer(Int64(losses.lostRuns.seconds))
+                json["runs"] = .integer(losses.hasLostRun ? 1 : 0)
                 json["since"] = losses.waitingSinceSeconds.map(JSONTree.integer)
                 return json
             })
@@ -41,8 +40,7 @@ extension WorkHistory {
             guard let namespace = json["namespace"]?.string, let time = json["time"]?.seconds else { continue }
             var entry: Losses = Losses(atSeconds: time)
             entry.evictionCount = Int(UInt16(clamping: json["evictions"]?.integer ?? 0))
-            entry.lostRuns = StopCost.LostRuns(
-                count: json["runs"]?.integer ?? 0, seconds: json["seconds"]?.integer ?? 0)
+            entry.hasLostRun = json["runs"]?.integer ?? 0 > 0
             entry.waitingSinceSeconds = json["since"]?.seconds
             if let pod = json["pod"]?.string {
                 self.inherited[PodKey(namespace: namespace, name: pod)] = entry

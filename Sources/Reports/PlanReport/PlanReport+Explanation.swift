@@ -87,8 +87,23 @@ extension PlanReport {
         let selector = pod.constraints.nodeSelector.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
         if !selector.isEmpty { columns.add("selector", selector.joined(separator: ", ")) }
         if let group = pod.group { columns.add("group", group.description + (pod.rank.map { ", rank \($0)" } ?? "")) }
-        columns.add(pod.stopCost)
+        columns.add(pod.stopCost, price: self.stopPrice(of: pod))
         return columns.lines(indentation: 2)
+    }
+
+    /// What a stop of the running pod and its gang would cost now.
+    private func stopPrice(of pod: PodState) -> String? {
+        guard pod.node != nil, pod.usesDevices else { return nil }
+        let gang: PodGroupKey? = self.topLevelGroup(of: pod.key)
+        let pods: [PodState] =
+            gang == nil || pod.stopCost.peerLoss == .goesOn
+            ? [pod]
+            : self.snapshot.pods.filter { $0.node != nil && $0.group != nil && self.topLevelGroup(of: $0.key) == gang }
+        let minutes: [Int64] = [false, true].map {
+            self.stopPrices.price(of: pods, withNotice: $0, atSeconds: self.atSeconds) / 60
+        }
+        return "\(minutes[0]) GPU-minutes" + (pods.count > 1 ? " for its gang" : "")
+            + (minutes[1] < minutes[0] ? ", or \(minutes[1]) after a notice" : "")
     }
 
     private static func text(of request: DeviceRequest) -> String {
@@ -220,9 +235,13 @@ extension PlanReport {
                     + (busy ? "; other pods must leave first" : "")
             )
         }
-        let costs = self.snapshot.pods.filter { $0.group != nil && self.topLevelGroup(of: $0.key) == group.key }.map(
-            \.stopCost)
-        if let worst = costs.max(by: { $0.kind < $1.kind }) { columns.add(worst) }
+        let members: [PodState] = self.snapshot.pods.filter {
+            $0.group != nil && self.topLevelGroup(of: $0.key) == group.key
+        }
+        if let worst = members.max(by: { $0.stopCost.kind < $1.stopCost.kind }) {
+            columns.add(
+                worst.stopCost, price: members.first { $0.node != nil && $0.usesDevices }.flatMap(self.stopPrice))
+        }
         if let problem = group.problem { columns.add("problem", problem) }
         return columns.lines(indentation: 2)
     }

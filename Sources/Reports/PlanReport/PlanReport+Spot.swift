@@ -125,5 +125,8 @@ extension PlanReport {
         return [style.heading("Checkpoints and retries would save about \(total) USD per hour on spot")]
             + columns.lines(indentation: 2)
             + (others > 0 ? ["  and \(others) more; -o json has all"] : [])
+            + [
+                "  short work saves as much with berth.dev/run-time: at most 4h if a stop repeats it, or 1h if a stop ends it"
+            ]
     }
 }

@@ -26,6 +26,7 @@ public struct PlanReport: Sendable {
     package var queuePolicy = QueuePolicy()
     /// The largest first.
     var checkpointSavings: [CheckpointSaving] = []
+    package var stopPrices: StopPrices = StopPrices()
     /// Whether a pod saves its work so seldom that its price on spot is a range.
     var savesSeldom: @Sendable (PodState) -> Bool = { _ in false }
     /// Nil if no pool is configured.

@@ -42,9 +42,11 @@ extension ReasonText {
         guard case .relaxConstraint(.nodeAffinityMismatch, _) = fix, let pod = self.pods([pending.pod]).first
         else { return nil }
         if self.waitsForNextMonth(pod) { return "raise capacity.maxUSDPerMonth, or wait for the next month" }
-        guard pod.constraints.avoidsSpot, pod.constraints.nodeSelector.isEmpty,
-            pod.constraints.requiredNodeAffinity == nil
-        else { return nil }
+        guard pod.constraints.nodeSelector.isEmpty, pod.constraints.requiredNodeAffinity == nil else { return nil }
+        guard pod.constraints.avoidsSpot else {
+            return pod.constraints.leastEndSeconds == .min
+                ? nil : "if it ends in time, annotate it with berth.dev/run-time"
+        }
         return "select spot nodes with a nodeSelector" + (pod.stopCost.advice.map { ", or \($0)" } ?? "")
     }
 
@@ -62,13 +64,18 @@ extension ReasonText {
         if self.waitsForNextMonth(pod) {
             return "bought nodes take no new jobs, because the month's limit is reached (capacity.maxUSDPerMonth)"
         }
-        guard pod.constraints.avoidsSpot else { return nil }
+        guard pod.constraints.avoidsSpot else {
+            return pod.constraints.leastEndSeconds == .min
+                ? nil : "it stays off nodes that end or are drained soon, because a new node would last longer"
+        }
         if pod.isAnchor {
             return "one replica of its service stays off spot nodes, because the cloud has reclaimed some lately"
         }
         let why =
             pod.stopCost.kind == .ends
-            ? "one interruption would end its work" : "interruptions cost it more than spot saves"
+            ? "one interruption would end its work"
+            : pod.isUnsaved
+                ? "an interruption would have all its work repeated" : "interruptions cost it more than spot saves"
         return "it stays off spot nodes, because \(why): \(pod.stopCost.causeText)"
     }
 }

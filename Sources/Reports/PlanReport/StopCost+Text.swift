@@ -33,7 +33,7 @@ extension StopCost {
         case .replica: "its controller keeps its replicas running"
         case .checkpoints(let seconds): "berth.dev/checkpoint-every is \(WaitText.duration(Int64(seconds)))"
         case .safeToEvict: "\(pod) has \(Self.safeToEvictLine)"
-        case .lostWorkHours: "capacity.lostWorkHours is set in berth.yaml"
+        case .jobsResume: "capacity.jobsResume is set in berth.yaml"
         case .noCheckpoints: "\(pod) gets a successor, but has no valid berth.dev/checkpoint-every"
         case .mayTrain: "its StatefulSet has no readiness or startup probe, so it may be a training job"
         case .session: "\(pod) is a notebook or the head of a Ray cluster, and what runs in it is lost"
@@ -51,7 +51,7 @@ extension StopCost {
     var advice: String? {
         let annotate = "annotate \(self.cause == self.ownCause ? "the pod" : "all members") with"
         return switch self.cause {
-        case .unstated, .replica, .checkpoints, .safeToEvict, .lostWorkHours: nil
+        case .unstated, .replica, .checkpoints, .safeToEvict, .jobsResume: nil
         case .noCheckpoints:
             "if the program resumes from checkpoints, \(annotate) \(Self.checkpointLine), and add the retries and the gate of docs/guides/train-on-spot.md"
         case .mayTrain: "give a service a readinessProbe; if a job resumes, \(annotate) \(Self.checkpointLine)"
@@ -68,7 +68,7 @@ extension StopCost {
 }
 
 extension AlignedColumns {
-    mutating func add(_ cost: StopCost) {
+    mutating func add(_ cost: StopCost, price: String?) {
         guard cost.cause != .unstated else { return }
         if cost.isRelaunched {
             self.add("stop", "is left to its launcher, so it may run on spot, and is never moved")
@@ -77,6 +77,7 @@ extension AlignedColumns {
         }
         self.add("stop", cost.kind.text)
         self.add("because", cost.causeText)
+        if let price { self.add("price", price) }
         if let advice = cost.advice { self.add("change", advice) }
         if cost.cause == cost.ownCause, [.noController, .noRetries].contains(cost.cause) {
             self.add(

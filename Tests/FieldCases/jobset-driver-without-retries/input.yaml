@@ -15,6 +15,7 @@ spec:
             containers: [{name: main, image: app, resources: {limits: {cpu: 1}}}]
   - name: train
     template:
+      metadata: {annotations: {berth.dev/checkpoint-every: 30m}}
       spec:
         completions: 1
         template:

@@ -7,6 +7,10 @@
 {{- if and $queue.guarantees $queue.ownerLabel }}
 {{- fail "configuration.queue.ownerLabel: expected none beside guarantees, because any user can set a label" }}
 {{- end }}
+{{- $capacity := .capacity | default dict }}
+{{- if and (not (kindIs "invalid" $capacity.lostWorkHours)) (kindIs "invalid" $capacity.jobsResume) }}
+{{- fail "configuration.capacity.jobsResume: expected a choice beside lostWorkHours: `jobsResume: true` if every job with retries resumes from checkpoints, otherwise `jobsResume: false`" }}
+{{- end }}
 {{- $names := dict }}
 {{- range $index, $pool := ternary .pools list (kindIs "slice" .pools) }}
 {{- $path := printf "configuration.pools[%d]" $index }}
@@ -19,6 +23,11 @@
 {{- $providers := list }}
 {{- range $name, $settings := .provider }}{{ if not (kindIs "invalid" $settings) }}{{ $providers = append $providers $name }}{{ end }}{{ end }}
 {{- if and .provider (ne (len $providers) 1) }}{{ fail (printf "%s.provider: expected exactly one provider, found %v" $path $providers) }}{{ end }}
+{{- $isLimited := not (empty .limits) }}
+{{- range list .maxNodes .maxUSDPerHour $capacity.maxUSDPerHour $capacity.maxUSDPerMonth }}{{ if not (kindIs "invalid" .) }}{{ $isLimited = true }}{{ end }}{{ end }}
+{{- if and $providers (has (first $providers) (list "ec2Fleet" "nodeClaims")) (not $isLimited) }}
+{{- fail (printf "%s.maxNodes: expected a limit, because pool %s buys machines: add a line such as `maxNodes: 8`, `limits: {nvidia.com/gpu: 64}` or `maxUSDPerHour: 100`" $path .name) }}
+{{- end }}
 {{- if and $providers (has (first $providers) (list "ec2Fleet" "autoScalingGroups" "eksNodegroups")) (not $.aws) }}
 {{- fail (printf "configuration.aws: expected clusterName, which the pool %s requires" .name) }}
 {{- end }}

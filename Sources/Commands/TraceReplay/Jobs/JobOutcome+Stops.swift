@@ -7,10 +7,10 @@ extension JobOutcome {
 
     /// Gives the job's next pods what the import would find for them.
     ///
-    /// - Parameter assumesCheckpoints: Whether the operator has set `lostWorkHours`.
-    func setStopCost(of pods: inout [PodState], named name: String, assumesCheckpoints: Bool) {
+    /// - Parameter jobsResume: Whether the operator has set `jobsResume`.
+    func setStopCost(of pods: inout [PodState], named name: String, jobsResume: Bool) {
         let left = self.job.retries.map { $0 - self.lostPodCount }
-        var cost = StopCost(self.job.checkpointSeconds == 0 && !assumesCheckpoints ? .noCheckpoints : .lostWorkHours)
+        var cost = StopCost(self.job.checkpointSeconds == 0 && !jobsResume ? .noCheckpoints : .jobsResume)
         let usual = self.job.isRestartable == true ? JobReplay.Checkpoints().intervalSeconds : nil
         if let seconds = self.job.checkpointSeconds ?? usual, seconds > 0 {
             cost.ownCause = .checkpoints(seconds: Int32(clamping: seconds))

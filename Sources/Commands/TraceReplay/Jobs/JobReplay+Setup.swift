@@ -30,7 +30,7 @@ extension JobReplay {
         /// Whether the pods tell the loop how long they will run.
         package var declaresRunTimes = false
         /// Whether the loop is told that jobs resume even if they have no checkpoints.
-        package var assumesCheckpoints = false
+        package var jobsResume = false
         /// How long each gang waits for one rack or block.
         package var topologyWait = TopologyWait.none
         /// A gang in more racks than it needs runs longer by this share.

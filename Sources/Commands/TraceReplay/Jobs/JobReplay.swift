@@ -39,7 +39,7 @@ package struct JobReplay: LoopReplay {
 
     private let cluster: JobCluster
     private let declaresRunTimes: Bool
-    private let assumesCheckpoints: Bool
+    private let jobsResume: Bool
     private let asksForSpares: Bool
     private let topologyWait: TopologyWait
     private let spreadSlowdown: Double
@@ -72,7 +72,7 @@ package struct JobReplay: LoopReplay {
         let (jobs, cluster) = (setup.jobs, setup.cluster)
         self.cluster = cluster
         self.declaresRunTimes = setup.declaresRunTimes
-        self.assumesCheckpoints = setup.assumesCheckpoints
+        self.jobsResume = setup.jobsResume
         self.asksForSpares = setup.asksForSpares
         self.topologyWait = setup.topologyWait
         self.spreadSlowdown = setup.spreadSlowdown
@@ -351,7 +351,7 @@ package struct JobReplay: LoopReplay {
         let segments = self.cluster.divide(&group, &states, of: self.outcomes[job].job)
         if self.script == nil {
             self.outcomes[job].setStopCost(
-                of: &states, named: "job-\(JobCluster.padded(job))", assumesCheckpoints: self.assumesCheckpoints)
+                of: &states, named: "job-\(JobCluster.padded(job))", jobsResume: self.jobsResume)
         }
         let pods = states.map { state in
             var pod = ObservedPod(state: state, uid: state.key.name, version: self.version, mechanism: .binding)

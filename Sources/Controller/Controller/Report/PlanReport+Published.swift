@@ -37,6 +37,7 @@ extension PlanReport {
         }
         self.fleet = KnownFleet(pools: settings.pools)
         self.queuePolicy = settings.planner.queue
+        self.stopPrices = settings.planner.stopPrices
         self.impairedGangs = published.impairedGangs
         self.idleHolders = published.idleHolders
         self.gangMoves = published.gangMoves

@@ -121,7 +121,7 @@ struct EmptyMachines: Sendable {
     /// - Returns: The new own prices of these pods, which let them take any.
     func admitPreemptors(of plan: inout Plan) -> [PodKey: Int64] {
         guard !self.avoided.isEmpty else { return [:] }
-        let admitted: [PodKey] = (plan.preemptions.flatMap(\.reservations).map(\.pod) + plan.deferredPreemptors)
+        let admitted: [PodKey] = plan.preemptions.flatMap(\.reservations).map(\.pod)
             .filter { self.avoided[$0] != nil }
         plan.preemptions.removeAll { $0.reservations.contains { self.avoided[$0.pod] != nil } }
         return Dictionary(admitted.map { ($0, .max) }) { $1 }

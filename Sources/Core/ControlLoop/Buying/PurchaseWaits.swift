@@ -6,7 +6,7 @@ package import SchedulingModel
 /// what it may do meanwhile:
 ///
 /// - It reserves no nodes and evicts no borrowers while its node is coming, unless that is late for guaranteed work.
-/// - It preempts work that would end only if nothing can be bought, or its node is late.
+/// - It preempts work that would lose more than itself only if nothing can be bought, or its node is late.
 /// - It lowers its demands if nothing can be bought: see `SpotAvoidance` and `EmptyMachines`. It never raises them again,
 ///   so that no pod causes one purchase after another.
 package struct PurchaseWaits: Sendable {
@@ -22,8 +22,8 @@ package struct PurchaseWaits: Sendable {
     }
 
     private var entries: [PodKey: Entry] = [:]
-    /// See `PlannerConfiguration.podsThatMayEndWork`.
-    private(set) var podsThatMayEndWork: Set<PodKey> = []
+    /// See `PurchaseTerms.podsDoneWaiting`.
+    private(set) var podsDoneWaiting: Set<PodKey> = []
     /// See `QueueStanding.awaitsNewNode`.
     private(set) var podsAwaitingNodes: Set<PodKey> = []
     /// The waits that only the last survey could see. They change no placement.
@@ -59,7 +59,7 @@ package struct PurchaseWaits: Sendable {
 
     mutating func forget(_ pod: PodKey) {
         (self.entries[pod], self.surveyed[pod]) = (nil, nil)
-        if self.podsThatMayEndWork.contains(pod) { self.podsThatMayEndWork.remove(pod) }
+        if self.podsDoneWaiting.contains(pod) { self.podsDoneWaiting.remove(pod) }
     }
 
     // MARK: Lowered demands
@@ -100,16 +100,16 @@ package struct PurchaseWaits: Sendable {
         }
         self.entries = self.entries.filter { view.pods[$0.key].map { $0.state.node == nil } ?? false }
         self.reviewEndings(view.now)
-        return deferred.filter(self.podsThatMayEndWork.contains)
+        return deferred.filter(self.podsDoneWaiting.contains)
     }
 
     /// Call it before a plan, so that Berth does not both preempt and buy another node for a pod.
     ///
-    /// - Returns: The pods that may now end work, because no node has come in time.
+    /// - Returns: The pods that may now preempt, because no node has come in time.
     mutating func takeLatePods(_ now: Instant) -> [PodKey] {
-        guard self.nextLateTime ?? .max <= now, case let before = self.podsThatMayEndWork else { return [] }
+        guard self.nextLateTime ?? .max <= now, case let before = self.podsDoneWaiting else { return [] }
         self.reviewEndings(now)
-        return self.podsThatMayEndWork.subtracting(before).sorted()
+        return self.podsDoneWaiting.subtracting(before).sorted()
     }
 
     private mutating func reviewEndings(_ now: Instant) {
@@ -119,7 +119,7 @@ package struct PurchaseWaits: Sendable {
             // Without a late time, the pod has not asked to preempt yet. By then a machine may be for sale.
             return entry.lateTime != nil && unserved.reason != .leftToAutoscaler
         }
-        self.podsThatMayEndWork = Set(hopeless.keys)
+        self.podsDoneWaiting = Set(hopeless.keys)
         self.nextLateTime = self.entries.values.compactMap(\.lateTime).earliest(after: now)
     }
 
@@ -152,7 +152,7 @@ package struct PurchaseWaits: Sendable {
 
     // MARK: Leadership
 
-    /// Begins all waits again, because what was late or sold out in a preview is no reason to end work.
+    /// Begins all waits again, because what was late or sold out in a preview is no reason to stop work.
     mutating func takeOver(_ now: Instant) {
         for pod in self.entries.keys {
             self.entries[pod]?.supply = nil

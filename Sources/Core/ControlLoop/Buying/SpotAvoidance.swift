@@ -1,16 +1,18 @@
 import CapacityPlanner
 import SchedulingModel
 
-/// The waiting pods that Berth places on no spot node, because `SpotRule` would buy other machines for them.
+/// The waiting pods that Berth places on no spot node, because `SpotRule` would buy other machines for them, and
+/// those that avoid nodes with a known end.
 struct SpotAvoidance: Sendable {
     private(set) var pods: Set<PodKey> = []
+    private(set) var ends: EndAvoidance = EndAvoidance()
+    /// See `StopCost.acceptsSpot`.
+    private(set) var excused: Set<PodKey> = []
     /// The replicas with devices that have no node, and those of them that are anchors.
     private var replicas: Set<PodKey> = []
     private var anchors: Set<PodKey> = []
     /// The pools for which `pods` was decided.
     private var pools: [NodePool] = []
-
-    var isEmpty: Bool { self.pools.isEmpty }
 
     /// Decides again for these pods and their gangs, or for all pods if the pools have changed.
     ///
@@ -20,6 +22,8 @@ struct SpotAvoidance: Sendable {
         var (gangs, flipped) = (Set<PodGroupKey>(), [PodKey]())
         lazy var rule = view.spotRule
         let pods = hasSamePools ? changed.compactMap { view.pods[$0] } : Array(view.pods.values)
+        flipped += self.ends.review(pods, waits, view)
+        guard !hasSamePools || !self.pools.isEmpty else { return flipped }
         for pod in pods + self.reviewAnchors(after: pods, view) {
             let gang = view.gangs.gang(of: pod.state)
             guard pod.state.node == nil, gang.map({ gangs.insert($0).inserted }) ?? true else { continue }
@@ -37,6 +41,11 @@ struct SpotAvoidance: Sendable {
                 let isForeign: Bool = view.configuration.isForeign(member)
                 let avoids = (isAtRisk || self.anchors.contains(key)) && !isForeign && !waits.takesSpot(key)
                 if avoids ? self.pods.insert(key).inserted : self.pods.remove(key) != nil { flipped.append(key) }
+                if isAtRisk, waits.takesSpot(key), member.state.stopCost.kind == .repeats,
+                    self.excused.insert(key).inserted
+                {
+                    flipped.append(key)
+                }
             }
         }
         return flipped
@@ -56,16 +65,18 @@ struct SpotAvoidance: Sendable {
         return self.anchors.symmetricDifference(before).compactMap { view.pods[$0] }
     }
 
-    /// The pods that are to take free spot capacity, because nothing else can be bought. A job waits if its machines are only
-    /// sold out for now, and an anchor does not. Nor does an anchor whose claim is allocated, because no new node can serve it.
-    func podsWithoutChoice(_ supplies: [PodKey: Supply], among pending: [PendingPod]) -> [PodKey] {
+    /// The pods that are to take free spot capacity, because nothing else can be bought. Work that would end waits if its machines are only
+    /// sold out for now, and other work does not. Nor does an anchor whose claim is allocated, because no new node can serve it.
+    func podsWithoutChoice(_ supplies: [PodKey: Supply], among pending: [PendingPod], _ view: ClusterView) -> [PodKey] {
         let tied: Set<PodKey> = self.anchors.intersection(
             pending.lazy.filter { $0.reason == .claimAllocatedElsewhere }.map(\.pod))
-        return self.pods.filter { pod in
+        let lasting: [PodKey] = self.ends.wishes.filter { $1.leastEndSeconds != nil }.map(\.key)
+        return self.pods.union(lasting).filter { pod in
             guard case .unavailable(let unserved)? = supplies[pod] else { return false }
             return switch unserved.reason {
             case .notForLackOfNodes: tied.contains(pod)
-            case .offeringsExhausted: !unserved.fullPools.isEmpty || self.anchors.contains(pod)
+            case .offeringsExhausted:
+                !unserved.fullPools.isEmpty || view.pods[pod]?.state.stopCost.endsWithNode == false
             default: true
             }
         }.sorted()
@@ -74,5 +85,7 @@ struct SpotAvoidance: Sendable {
     mutating func forget(_ pod: PodKey) {
         self.pods.remove(pod)
         self.replicas.remove(pod)
+        self.excused.remove(pod)
+        self.ends.forget(pod)
     }
 }

@@ -169,7 +169,7 @@ extension ClusterView {
     /// Whether the pod is a ready replica that is moved, or taken back without its consent.
     func mustKeepService(of pod: PodState, _ reason: EvictionReason) -> Bool {
         guard pod.replica?.isReady == true else { return false }
-        guard case .aboveGuarantee(let key) = reason else { return reason.needsNotice }
+        guard case .aboveGuarantee(let key) = reason else { return reason.needsNotice && !reason.isPreemption }
         // Within a team, a higher priority could preempt the pod at once.
         let policy: QueuePolicy = self.configuration.planner.queue
         if let holder = self.pods[key]?.state, holder.priority > pod.priority,

@@ -193,14 +193,20 @@ extension Disruption.Wave {
 
     /// Whether a job among the pods gets time for a checkpoint. Services need none.
     func givesNotice(_ move: Move?, _ view: ClusterView) -> Bool {
-        // A service gets its guarantee at once, so it waits for no checkpoint.
-        let isForService: Bool = self.pods.values.allSatisfy { reason in
-            if case .aboveGuarantee(let holder) = reason { view.pods[holder]?.state.servesUsers == true } else { false }
+        let isUrgent: Bool = self.pods.values.allSatisfy { reason in
+            switch reason {
+            case .aboveGuarantee(let holder), .preempted(let holder):
+                view.pods[holder]?.state.waitsForCheckpoints == false
+            default: false
+            }
         }
         let replaces: Bool = [.cheaperNodes, .drift].contains(move?.purpose)
-        return self.pods.values.contains(where: \.needsNotice) && !isForService
-            && view.states(of: self.pods.keys).contains {
-                $0.stopCost.kind != .serves && ($0.stopCost.cause != .unstated || replaces)
+        return !isUrgent
+            && self.pods.contains { key, reason in
+                guard reason.needsNotice, let cost = view.pods[key]?.state.stopCost else { return false }
+                // A preemptor waits only for a job that is known to save.
+                return reason.isPreemption
+                    ? cost.ownCause.usesNotice : cost.kind != .serves && (cost.cause != .unstated || replaces)
             }
     }
 

@@ -41,17 +41,9 @@ extension WorkHistory {
         var losses: Losses = Losses(atSeconds: view.wallSeconds)
         let rules: QueueRules = QueueRules(view.configuration.planner, atSeconds: view.wallSeconds)
         losses.evictionCount = rules.recentPreemptions(of: state) + (isEvicted ? 1 : 0)
-        losses.lostRuns = state.stopCost.lostRuns
+        losses.hasLostRun = state.stopCost.hasLostRun || losesRun
         if reason.map(view.cause) == .guarantee || state.suitsOpenLoan && state.runTime.borrowedUntilSeconds != nil {
             losses.waitingSinceSeconds = self.inherited[state.key]?.waitingSinceSeconds ?? state.creationSeconds
-        }
-        if losesRun {
-            // Earlier interruptions may have replaced other members.
-            for member in state.group.map(view.cluster.members) ?? [] where member.state.node != nil {
-                guard let lost = self.inherited[member.state.key]?.lostRuns else { continue }
-                if lost.count > losses.lostRuns.count { losses.lostRuns = lost }
-            }
-            losses.lostRuns.add(seconds: state.secondsRun(atSeconds: view.wallSeconds) ?? 0)
         }
         self.expected[state.controller, default: []].append(losses)
     }

@@ -39,7 +39,7 @@ extension ControlLoop {
             outcome = PlanOutcome(
                 try self.placer.place(
                     atSeconds: seconds, foreignPods: self.foreignPods, extenderPods: self.extenderPods,
-                    buyableDevices: self.cluster.buyableDevices, podsThatMayEndWork: self.podsThatMayEndWork))
+                    buyableDevices: self.cluster.buyableDevices, purchaseTerms: self.purchaseTerms))
         } catch {
             outcome = PlanOutcome(error)
         }

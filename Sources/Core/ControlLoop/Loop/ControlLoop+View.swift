@@ -21,15 +21,19 @@ extension ControlLoop: PodLocations {
 
     package func isSpot(_ node: NodeName) -> Bool { self.kept.snapshot.node(node)?.isSpot ?? false }
 
-    /// See `PlannerConfiguration.podsThatMayEndWork`.
-    var podsThatMayEndWork: Set<PodKey>? { self.hasPools ? self.purchaseWaits.podsThatMayEndWork : nil }
+    var purchaseTerms: PurchaseTerms? {
+        guard self.hasPools else { return nil }
+        return PurchaseTerms(
+            bootSeconds: self.templates.pools.lazy.map(\.bootSeconds).min() ?? 0,
+            podsDoneWaiting: self.purchaseWaits.podsDoneWaiting)
+    }
 
     /// The planner's configuration for the present cluster.
     var plannerConfiguration: PlannerConfiguration {
         var configuration = self.configuration.planner
         (configuration.foreignPods, configuration.extenderPods) = (self.foreignPods, self.extenderPods)
         configuration.buyableDevices = self.cluster.buyableDevices
-        configuration.podsThatMayEndWork = self.podsThatMayEndWork
+        configuration.purchaseTerms = self.purchaseTerms
         return configuration
     }
 

@@ -48,9 +48,12 @@ extension EvictionReason {
     func suspendsJob(of pod: PodState) -> Bool {
         switch self {
         case .aboveGuarantee, .notStarted: pod.isSuspendedToStop
+        case .preempted: pod.isSuspendedForPreemptor
         default: false
         }
     }
+
+    var isPreemption: Bool { if case .preempted = self { true } else { false } }
 
     var isOfStuckPod: Bool {
         switch self {
@@ -62,8 +65,8 @@ extension EvictionReason {
     /// Whether a job gets a checkpoint notice from its disruption.
     var needsNotice: Bool {
         switch self {
-        case .consolidated, .moved, .overran, .leavesSpot, .aboveGuarantee, .replaced: true
-        case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .preempted, .interrupted, .gangMoves,
+        case .consolidated, .moved, .overran, .leavesSpot, .aboveGuarantee, .replaced, .preempted: true
+        case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .interrupted, .gangMoves,
             .notStarted:
             false
         }

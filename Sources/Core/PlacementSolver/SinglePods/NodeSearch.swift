@@ -16,18 +16,18 @@ struct NodeSearch {
         }
         var candidates = state.classes.shapes[self.shape].allowedNodes
         if let allowed { candidates.formIntersection(allowed) }
-        if let lasting = self.lastingNodes(among: candidates, state), let found = self.soundNode(in: lasting, &state) {
-            return found
+        for var nodes in self.lastingNodes(state) {
+            nodes.formIntersection(candidates)
+            if !nodes.isEmpty, let found = self.soundNode(in: nodes, &state) { return found }
         }
         return self.soundNode(in: candidates, &state)
     }
 
-    /// Nil if the ends of nodes do not influence this choice. `placeGroup` weighs them for a gang as a whole.
-    private func lastingNodes(among candidates: NodeBitset, _ state: SolverState) -> NodeBitset? {
-        guard state.groups.topGroupByPod[self.pod] < 0, var nodes = state.lastingNodes(for: CollectionOfOne(self.pod))
-        else { return nil }
-        nodes.formIntersection(candidates)
-        return nodes
+    /// Empty if the ends of nodes do not influence this choice. `placeGroup` weighs them for a gang as a whole.
+    private func lastingNodes(_ state: SolverState) -> [NodeBitset] {
+        let pods: CollectionOfOne<Int> = CollectionOfOne(self.pod)
+        guard state.groups.topGroupByPod[self.pod] < 0, let nodes = state.lastingNodes(for: pods) else { return [] }
+        return [nodes] + state.longerLastingNodes(for: pods, than: nodes)
     }
 
     /// The best node, with regard to the risk of faults.
@@ -123,7 +123,7 @@ extension SolverState {
     /// are compared. A pod with a nominated node goes there if it fits.
     ///
     /// A single pod with devices uses recently repaired nodes first, and unhealthy nodes last. See `RiskTiers`.
-    /// Before all that, a pod with a known run time tries the nodes that last long enough. See `lastingNodes`.
+    /// Before all that, a pod that is unsaved or has a known run time tries the nodes that last long enough. See `lastingNodes`.
     ///
     /// - Parameter allowed: The nodes to consider; nil for all.
     /// - Complexity: A few nodes for each bucket of an index, once the pod has fitted one. O(*n*) with preferences.

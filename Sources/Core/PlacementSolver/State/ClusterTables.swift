@@ -96,7 +96,7 @@ struct ClusterTables: Sendable {
         self.writeAllocatable(of: node, in: nodes)
         self.nodeKinds.update(node, to: nodes[node])
         self.riskTiers.update(node, to: nodes[node].faultRisk)
-        self.nodeEnds.update(node, to: nodes[node].departure)
+        self.nodeEnds.update(node, to: nodes[node])
         self.allowedNodes.note(.changed(node))
         for case .label(let key) in Array(self.axes.keys) { self.axes[.label(key)]?.update(node, to: nodes[node]) }
         if nodes[node].hasAbandonedClaims {

@@ -253,15 +253,15 @@ package struct Placer: Sendable {
     ///   - foreignPods: See `PlannerConfiguration.foreignPods`.
     ///   - extenderPods: See `PlannerConfiguration.extenderPods`.
     ///   - buyableDevices: See `PlannerConfiguration.buyableDevices`.
-    ///   - podsThatMayEndWork: See `PlannerConfiguration.podsThatMayEndWork`.
+    ///   - purchaseTerms: See `PlannerConfiguration.purchaseTerms`.
     /// - Throws: `RefusedPlan` as `Planner.plan` does. The workloads then wait for the next change.
     package mutating func place(
         atSeconds now: Int64 = 0, foreignPods: Set<PodKey> = [], extenderPods: Set<PodKey> = [],
-        buyableDevices: [BuyableDevices] = [], podsThatMayEndWork: Set<PodKey>? = nil
+        buyableDevices: [BuyableDevices] = [], purchaseTerms: PurchaseTerms? = nil
     ) throws(RefusedPlan) -> Plan {
         var configuration = self.configuration
         (configuration.foreignPods, configuration.buyableDevices) = (foreignPods, buyableDevices)
-        (configuration.extenderPods, configuration.podsThatMayEndWork) = (extenderPods, podsThatMayEndWork)
+        (configuration.extenderPods, configuration.purchaseTerms) = (extenderPods, purchaseTerms)
         let rules = QueueRules(configuration, atSeconds: now)
         if self.nextOverdueSeconds ?? .max <= now { self.allowRevisions() }
         let (due, priorityLeft) = self.takeDue(rules)

@@ -30,7 +30,7 @@ struct GangVictims {
             let nodeCount = max(1, min(unit.pods.count, self.members.count))
             cost.evictedPods /= nodeCount
             cost.endedPods = (cost.endedPods + nodeCount - 1) / nodeCount
-            cost.repeatedDeviceSeconds /= Int64(nodeCount)
+            cost.price /= Int64(nodeCount)
             sum.add(cost)
         }
     }

@@ -34,8 +34,8 @@ struct PreemptionRecord {
     var patientTrialsLeft = 64
     /// The possible victims. Created when first needed, because most plans evict no pods.
     var candidates: VictimUnits?
-    /// `QueueMemory.victimBounds` at the time of this plan. Nil until the first search for a single pod.
-    var bounds: [VictimBounds.Rank]?
+    /// `QueueMemory.victimBounds` at the time of this plan, with and without a notice. Set by a search for a single pod.
+    var bounds: [Bool: [VictimBounds.Rank]] = [:]
     /// The number of placed pods that `candidates` already takes into account.
     var seenPlacedCount = 0
     private let snapshot: ClusterSnapshot
@@ -95,7 +95,10 @@ extension PlanningCycle {
 
         // A preemptor comes here in every cycle until its victims are gone. It must not start a search each time.
         let fits: Bool = self.fitsLater(unit, on: nodes)
-        if fits, mayEvict { self.preemption.steps.spend(1, on: unit.subject) }
+        if fits, mayEvict {
+            self.preemption.steps.spend(1, on: unit.subject)
+            if !isNominated, self.preemptBesideSlowPods(for: unit, on: nodes, under: rule) { return true }
+        }
         let search =
             mayEvict && !fits
             ? self.search(for: unit.subject, on: nodes, under: self.sparingGuarantees(rule, unit)) : nil
@@ -110,7 +113,7 @@ extension PlanningCycle {
             if nodes == nil { self.reservations.notePatient(unit.subject, pods: pods) }
             return false
         }
-        guard !self.waitsForPurchase(unit, sparing: victims) else {
+        guard !self.waitsForPurchase(unit, sparing: victims, under: rule) else {
             self.preemption.deferredPods += pods
             return false
         }
@@ -128,26 +131,17 @@ extension PlanningCycle {
         self.reservations.looking(at: &self.state) { PreemptionSearch.fits(unit.subject, on: &$0, among: nodes) }
     }
 
-    /// - Parameter areOwn: Whether a take-back would stop work of the unit's own team.
-    func waitsForPurchase(_ unit: DemandUnit, sparing victims: [VictimUnit], areOwn: Bool = false) -> Bool {
-        guard let allowed = self.configuration.podsThatMayEndWork, self.preemptsByOwnRules(for: unit) else {
-            return false
-        }
-        let pods: [PodState] = self.snapshot.pods
-        return unit.pods.contains { self.state.node(of: $0) == nil && !allowed.contains(pods[$0].key) }
-            && victims.contains {
-                areOwn || $0.pods.contains { pods[$0].stopCost.kind == .ends && !pods[$0].stopCost.hasConsent }
-            }
-    }
-
     mutating func search(
         for subject: DemandUnit.Subject, on nodes: NodeBitset?, under rule: EvictionRule
     ) -> PreemptionSearch {
-        if case .pod = subject, self.preemption.bounds == nil {
-            self.preemption.bounds = self.memory.victimBounds.ranks(in: self.state, atSeconds: self.rules.now)
+        if case .pod = subject, self.preemption.bounds[rule.givesNotice] == nil {
+            self.preemption.bounds[rule.givesNotice] = self.memory.victimBounds.ranks(
+                in: self.state, self.rules, withNotice: rule.givesNotice)
         }
+        let victims: VictimUnits = self.candidates()
+        victims.terms = (rule.givesNotice, rule.isTakeBack)
         return PreemptionSearch(
-            subject: subject, nodes: nodes, victims: self.candidates(), bounds: self.preemption.bounds ?? [],
+            subject: subject, nodes: nodes, victims: victims, bounds: self.preemption.bounds[rule.givesNotice] ?? [],
             rule: rule,
             ledger: self.preemption.ledger,
             stepLimit: max(1, self.preemption.steps.allowance(for: subject)))
@@ -252,7 +246,7 @@ extension PlanningCycle {
     }
 
     /// The pods that may be evicted now. A gang that got a member in this plan is left out.
-    private mutating func candidates() -> VictimUnits {
+    mutating func candidates() -> VictimUnits {
         let candidates =
             self.preemption.candidates
             ?? VictimUnits(

@@ -22,20 +22,28 @@ struct VictimBounds: Sendable {
         }
     }
 
-    private struct Bound: Comparable, Sendable {
-        var rank: Rank
-        let name: NodeName
-        /// The lowest `DisruptionCost.age` on the node. It decides among victims that lose no work.
-        let leastAge: Int64
+    /// A victim that may be the cheapest on its node at some time.
+    private struct Candidate: Equatable, Sendable {
+        /// Without the price of the stop itself.
+        let rank: Rank
+        /// Of the member that loses most.
+        let cause: StopCost.Cause
+        let sinceSeconds: Int64
+    }
 
-        static func < (lhs: Bound, rhs: Bound) -> Bool { lhs.rank < rhs.rank }
+    /// Victims with the same likeness differ only in their age, so the youngest is always the cheapest.
+    private struct Likeness: Hashable {
+        var cost: DisruptionCost
+        let cause: StopCost.Cause
+        let hasStart: Bool
+        let group: Int
     }
 
     /// Costs are kept as of this time, when no pod is protected for its age or for earlier evictions.
     private static let distantSeconds: Int64 = 1 << 36
 
-    /// Sorted. Nil until the first search.
-    private var bounds: [Bound]?
+    /// Nil until the first search.
+    private var bounds: [NodeName: [Candidate]]?
     private var changedNodes: Set<NodeName> = []
 
     /// Call it before and after the state takes the changes.
@@ -53,51 +61,70 @@ struct VictimBounds: Sendable {
     /// The bounds of all nodes with possible victims, lowest first.
     ///
     /// - Complexity: O(nodes), and the pods of those that have changed since the last call.
-    mutating func ranks(in state: SolverState, atSeconds now: Int64) -> [Rank] {
-        let secondsAhead = max(0, Self.distantSeconds.subtractingSaturated(now))
-        return self.update(in: state).map { bound in
-            var rank = bound.rank
-            let (ahead, isOver) = secondsAhead.multipliedReportingOverflow(by: Int64(rank.cost.accelerators))
-            rank.cost.lostDeviceSeconds = isOver ? 0 : max(0, rank.cost.lostDeviceSeconds - ahead)
-            if ahead != 0, rank.cost.lostDeviceSeconds == 0 { rank.cost.age = bound.leastAge }
-            if rank.cost.repeatedDeviceSeconds > 0 {
-                // This victim has the fewest devices, but another one may be younger.
-                rank.cost.repeatWork(ofSeconds: max(0, now.addingSaturated(bound.leastAge).addingSaturated(1)))
-            }
+    mutating func ranks(in state: SolverState, _ rules: QueueRules, withNotice: Bool) -> [Rank] {
+        let (now, prices): (Int64, StopPrices) = (rules.now, rules.stopPrices)
+        let secondsAhead: Int64 = max(0, Self.distantSeconds.subtractingSaturated(now))
+        func present(_ candidate: Candidate) -> Rank {
+            var rank: Rank = candidate.rank
+            let ahead: Int64 = secondsAhead.multipliedSaturated(by: Int64(rank.cost.accelerators))
+            rank.cost.lostDeviceSeconds = max(0, rank.cost.lostDeviceSeconds - ahead)
+            guard rank.cost.evictedPods > 0 else { return rank }
+            let run: Int64? = candidate.sinceSeconds > 0 && now > 0 ? max(0, now - candidate.sinceSeconds) : nil
+            let lost: Int64 = prices.lostSeconds(by: candidate.cause, secondsRun: run, withNotice: withNotice)
+            rank.cost.price = rank.cost.price.addingSaturated(
+                prices.price(losing: lost, onDevices: rank.cost.accelerators))
+            return rank
+        }
+        return self.update(in: state).compactMap { name, candidates in
+            var rank: Rank? = candidates.lazy.map(present).min()
+            // Nodes that join or leave renumber the others.
+            rank?.node = state.snapshot.nodeIndex(of: name) ?? 0
             return rank
         }.sorted()
     }
 
-    private mutating func update(in state: SolverState) -> [Bound] {
+    private mutating func update(in state: SolverState) -> [NodeName: [Candidate]] {
         let (snapshot, changed) = (state.snapshot, exchange(&self.changedNodes, with: []))
         let nodes = self.bounds == nil ? Array(snapshot.nodes.indices) : changed.compactMap(snapshot.nodeIndex)
-        var bounds = exchange(&self.bounds, with: nil) ?? []
-        bounds.removeAll { changed.contains($0.name) }
-        for index in bounds.indices {
-            // Nodes that join or leave renumber the others.
-            let (node, name) = (bounds[index].rank.node, bounds[index].name)
-            if node >= state.nodeCount || snapshot.nodes[node].name != name {
-                bounds[index].rank.node = snapshot.nodeIndex(of: name) ?? 0
-            }
-        }
-        bounds += Self.bounds(of: nodes, in: state)
-        bounds.sort()
-        assert(bounds == Self.bounds(of: Array(snapshot.nodes.indices), in: state).sorted())
+        var bounds = exchange(&self.bounds, with: nil) ?? [:]
+        for name in changed { bounds[name] = nil }
+        bounds.merge(Self.bounds(of: nodes, in: state)) { $1 }
+        assert(bounds == Self.bounds(of: Array(snapshot.nodes.indices), in: state))
         self.bounds = bounds
         return bounds
     }
 
-    private static func bounds(of nodes: [Int], in state: SolverState) -> [Bound] {
+    private static func bounds(of nodes: [Int], in state: SolverState) -> [NodeName: [Candidate]] {
         let rules = QueueRules(PlannerConfiguration(), atSeconds: self.distantSeconds)
         let victims = VictimUnits(in: state.snapshot, leaving: [], rules)
         victims.isLowerBound = true
-        return nodes.compactMap { node in
-            let units = state.pods(on: node).compactMap { victims.cheapestPossibleUnit(of: $0, state) }
-            return units.min(by: victims.precedes).map { unit in
-                Bound(
-                    rank: Rank(unit, on: node, in: state.snapshot), name: state.snapshot.nodes[node].name,
-                    leastAge: units.reduce(unit.cost.age) { min($0, $1.cost.age) })
+        var bounds: [NodeName: [Candidate]] = [:]
+        for node in nodes {
+            let units = victims.sorted(state.pods(on: node).compactMap { victims.cheapestPossibleUnit(of: $0, state) })
+            var seen: Set<Likeness> = []
+            for unit in units.prefix(while: { $0.cost.highestPriority == units[0].cost.highestPriority }) {
+                let pod: PodState = Self.dearestMember(of: unit, in: state.snapshot)
+                var likeness: Likeness = Likeness(
+                    cost: unit.cost, cause: pod.stopCost.ownCause, hasStart: pod.runningSinceSeconds > 0,
+                    group: unit.group)
+                (likeness.cost.lostDeviceSeconds, likeness.cost.age) = (0, 0)
+                guard seen.insert(likeness).inserted else { continue }
+                bounds[state.snapshot.nodes[node].name, default: []].append(
+                    Candidate(
+                        rank: Rank(unit, on: 0, in: state.snapshot), cause: likeness.cause,
+                        sinceSeconds: pod.runningSinceSeconds))
             }
         }
+        return bounds
+    }
+
+    /// Any member gives a lower bound. This one gives the exact price for a gang of equal members.
+    private static func dearestMember(of unit: VictimUnit, in snapshot: ClusterSnapshot) -> PodState {
+        let members: [PodState] = unit.pods.map { snapshot.pods[$0] }
+        return members.min {
+            ($1.stopCost.ownCause.kind, $0.runningSinceSeconds, $0.key) < (
+                $0.stopCost.ownCause.kind, $1.runningSinceSeconds, $1.key
+            )
+        } ?? members[0]
     }
 }

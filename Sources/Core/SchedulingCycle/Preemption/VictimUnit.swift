@@ -12,7 +12,7 @@ struct VictimUnit {
     /// The priority that a preemptor must exceed. For a whole gang it includes the members above the minimum.
     var protectingPriority: Int32
     let cost: DisruptionCost
-    /// Whether the unit is a whole gang whose Jobs a take-back suspends.
+    /// Whether the unit is a whole gang whose Jobs are suspended.
     var isSuspended: Bool = false
 }
 

@@ -10,7 +10,6 @@ import SchedulingModel
 /// Units are made when a search first reaches their node.
 final class VictimUnits {
     private var unitsByNode: [Int: [VictimUnit]] = [:]
-    private var takeBackUnitsByNode: [Int: [VictimUnit]] = [:]
     private var gangs: [Int: Gang] = [:]
     /// All running members of each gang; nil for a gang that may be able to shrink.
     private var rigidGangs: [Int: VictimUnit?] = [:]
@@ -21,8 +20,14 @@ final class VictimUnits {
     private let losses: JobLosses
     private let rules: QueueRules
 
-    /// Leaves out the costs that `VictimBounds` cannot keep up to date: those of replicas and of rare checkpoints.
+    /// Leaves out the price of the stop itself, which `VictimBounds` adds, and what depends on other nodes.
     var isLowerBound = false
+    /// Of the present search. The units depend on them.
+    var terms: (givesNotice: Bool, isTakeBack: Bool) = (true, true) {
+        didSet { if self.terms != oldValue { (self.unitsByNode, self.gangs, self.dearestResumers) = ([:], [:], nil) } }
+    }
+    /// Among the running jobs that resume: the highest price of one, and of one device.
+    private var dearestResumers: (job: Int64, device: Int64)?
     /// What is left for the successors of replicas.
     var idleDevices = IdleDevices()
     /// The pods with devices on which each service depends: the ready ones, or all running ones if none is ready.
@@ -37,14 +42,14 @@ final class VictimUnits {
         }
     }()
 
-    /// A cost in repeated device seconds that is above that of any work that surely goes on.
+    /// A price that is above that of any work that surely goes on.
     private static let nearlyEnding: Int64 = 1 << 40
 
     private struct Gang {
         var whole: VictimUnit?
         /// By pod.
         var shrinks: [Int: VictimUnit] = [:]
-        /// Replaces the others in a take-back.
+        /// Replaces the others.
         var suspended: VictimUnit?
     }
 
@@ -59,10 +64,8 @@ final class VictimUnits {
     func units(on node: Int, under rule: EvictionRule, _ state: SolverState) -> [VictimUnit] {
         let isTakeBack: Bool = rule.isTakeBack
         let units: [VictimUnit] =
-            (isTakeBack ? self.takeBackUnitsByNode[node] : self.unitsByNode[node])
-            ?? self.sorted(
-                state.pods(on: node).compactMap { self.unit(of: $0, isTakeBack: isTakeBack, state) }.distinct)
-        if isTakeBack { self.takeBackUnitsByNode[node] = units } else { self.unitsByNode[node] = units }
+            self.unitsByNode[node] ?? self.sorted(state.pods(on: node).compactMap { self.unit(of: $0, state) }.distinct)
+        self.unitsByNode[node] = units
         return units.filter { unit in
             rule.outranks(unit.protectingPriority)
                 && rule.guaranteesAllow(evicting: self.pods(of: self.completed([unit])))
@@ -116,12 +119,12 @@ final class VictimUnits {
     }
 
     /// The unit that the pod is in; nil if it is no possible victim.
-    private func unit(of pod: Int, isTakeBack: Bool = false, _ state: SolverState) -> VictimUnit? {
+    private func unit(of pod: Int, _ state: SolverState) -> VictimUnit? {
         guard self.isEvictable(pod) else { return nil }
         let top = state.groups.topGroupByPod[pod]
         guard top >= 0 else { return self.unit(.pod, [pod], group: -1) }
         if self.gangs[top] == nil { self.gangs[top] = self.gang(top, state) }
-        if isTakeBack, self.isInSuspendedGang(pod) || self.gangs[top]?.suspended != nil {
+        if self.isInSuspendedGang(pod) || self.gangs[top]?.suspended != nil {
             return self.gangs[top]?.suspended
         }
         return self.gangs[top].flatMap { $0.shrinks[pod] ?? $0.whole }
@@ -146,7 +149,10 @@ final class VictimUnits {
         EvictionRule.isPossibleVictim(self.snapshot.pods[pod], self.rules)
     }
 
-    private func isInSuspendedGang(_ pod: Int) -> Bool { self.snapshot.pods[pod].stopCost.suspension == .ofGang }
+    private func isInSuspendedGang(_ pod: Int) -> Bool {
+        let suspension: StopCost.Suspension = self.snapshot.pods[pod].stopCost.suspension
+        return suspension == .ofGang || suspension == .ofShards && self.terms.isTakeBack
+    }
 
     private func gang(_ top: Int, _ state: SolverState) -> Gang {
         let placed = state.groups.pods(below: top).filter {
@@ -198,7 +204,7 @@ final class VictimUnits {
     private func shard(_ pod: Int, of top: Int) -> VictimUnit? {
         guard let unit = self.unit(.pod, [pod], group: top) else { return nil }
         var cost = unit.cost
-        cost.repeatedDeviceSeconds = cost.repeatedDeviceSeconds.addingSaturated(2 * Self.nearlyEnding)
+        cost.price = cost.price.addingSaturated(2 * Self.nearlyEnding)
         return VictimUnit(
             kind: .shrink, group: top, pods: unit.pods, priority: unit.priority, protectingPriority: unit.priority,
             cost: cost)
@@ -241,14 +247,38 @@ final class VictimUnits {
         var cost = cost
         (cost.endedJobs, cost.jobWaitSeconds) = self.losses.effect(ofEvicting: pods, in: self.snapshot.pods)
         if self.leavesServiceDark(evicting: pods) {
-            cost.repeatedDeviceSeconds = max(cost.repeatedDeviceSeconds, Self.nearlyEnding)
+            cost.price = max(cost.price, Self.nearlyEnding)
         }
-        // A replica whose successor must wait costs more than a job that resumes, and less than repeated work.
+        guard !self.isLowerBound else { return cost }
+        // A replica whose successor must wait comes after the jobs that resume.
         var idle = self.idleDevices
-        if !self.isLowerBound, !self.replicas(among: pods).allSatisfy({ idle.take(for: $0) }) {
-            cost.repeatedDeviceSeconds = max(cost.repeatedDeviceSeconds, 1)
+        let homeless: [PodState] = self.replicas(among: pods).filter { !idle.take(for: $0) }
+        if !homeless.isEmpty, case let dearest = self.dearestResumers ?? self.findDearestResumers() {
+            let deviceCount: Int64 = Int64(homeless.reduce(0) { $0 + $1.deviceCount })
+            cost.price = max(
+                cost.price, max(dearest.job, dearest.device.multipliedSaturated(by: deviceCount)).addingSaturated(1))
         }
         return cost
+    }
+
+    /// - Complexity: O(pods).
+    private func findDearestResumers() -> (job: Int64, device: Int64) {
+        var (dearest, byGroup): ((job: Int64, device: Int64), [PodGroupKey: Int64]) = ((0, 0), [:])
+        for pod in self.snapshot.pods where pod.node != nil && pod.usesDevices && pod.stopCost.kind == .resumes {
+            let price: Int64 = self.rules.stopPrices.price(
+                of: [pod], withNotice: self.terms.givesNotice, atSeconds: self.rules.now)
+            if let group = pod.group { byGroup[group] = price.addingSaturated(byGroup[group] ?? 0) }
+            dearest = (max(dearest.job, price), max(dearest.device, price / Int64(max(1, pod.deviceCount))))
+        }
+        dearest.job = max(dearest.job, byGroup.values.max() ?? 0)
+        self.dearestResumers = dearest
+        return dearest
+    }
+
+    /// Whether the pod is a replica, and its service has none that is ready.
+    func isOfDarkService(_ pod: PodState) -> Bool {
+        guard let service = pod.replica?.service else { return false }
+        return self.servingPods[service]?.contains { self.snapshot.pods[$0].replica?.isReady == true } != true
     }
 
     private func replicas(among pods: [Int]) -> [PodState] {
@@ -265,7 +295,7 @@ final class VictimUnits {
     }
 
     private func cost(of pods: [Int], isShrink: Bool) -> DisruptionCost {
-        var (cost, repeats) = (DisruptionCost(), false)
+        var (cost, penalty): (DisruptionCost, Int64) = (DisruptionCost(), 0)
         for index in pods {
             let pod = self.snapshot.pods[index]
             var one = DisruptionCost()
@@ -274,14 +304,14 @@ final class VictimUnits {
                 one.rankWeight = pod.rank.map { max(0, 1 << 20 - $0) } ?? 0
             } else {
                 one.evictedPods = 1
-                if self.rules.isPreemptedRepeatedly(pod) { one.extraWeight = 1 << min(pod.preemptionCount, 10) - 1 }
+                one.graceSeconds = Int(pod.stopCost.graceSeconds)
+                // The youngest job loses least, so it would be chosen for ever.
+                if self.rules.isPreemptedRepeatedly(pod) {
+                    penalty = max(penalty, (1 << min(pod.preemptionCount, 10) - 1) * QueueRules.preemptionMemorySeconds)
+                }
                 one.highestPriority = Int(pod.priority)
                 // `addingOwners` counts the ends of Jobs.
                 if pod.stopCost.ownCause.kind == .ends, pod.jobRetries == nil { one.endedPods = 1 }
-                if pod.stopCost.ownCause.kind == .repeats { repeats = true }
-                if pod.hasRareCheckpoints, !self.isLowerBound {
-                    one.repeatedDeviceSeconds = pod.repeatedWork(atSeconds: self.rules.now)
-                }
                 one.checkpointSeconds = pod.stopCost.checkpointSeconds ?? 0
             }
             one.accelerators = pod.deviceCount
@@ -291,17 +321,11 @@ final class VictimUnits {
             one.age = -pod.runningSinceSeconds
             cost.add(one)
         }
-        guard repeats else { return cost }
-        // The youngest job loses least, so it would be chosen for ever.
-        let penalty = Int64(cost.extraWeight / pods.count) * QueueRules.preemptionMemorySeconds
-        cost.repeatWork(ofSeconds: max(0, self.rules.now.addingSaturated(cost.age)).addingSaturated(1 + penalty))
+        guard !isShrink, !self.isLowerBound else { return cost }
+        let prices: StopPrices = self.rules.stopPrices
+        let lost: Int64 = prices.lostSeconds(
+            of: pods.map { self.snapshot.pods[$0] }, withNotice: self.terms.givesNotice, atSeconds: self.rules.now)
+        cost.price = prices.price(losing: lost.addingSaturated(penalty), onDevices: cost.accelerators)
         return cost
-    }
-}
-
-extension DisruptionCost {
-    /// Work without devices counts as work on one.
-    mutating func repeatWork(ofSeconds seconds: Int64) {
-        self.repeatedDeviceSeconds = seconds.multipliedSaturated(by: Int64(max(1, self.accelerators)))
     }
 }

@@ -6,11 +6,13 @@ package struct QueueRules: Sendable {
     let policy: QueuePolicy
     /// Seconds since 1970; 0 if unknown.
     let now: Int64
+    let stopPrices: StopPrices
     private let preempts: Bool
 
     package init(_ configuration: PlannerConfiguration, atSeconds now: Int64) {
         self.policy = now > 0 ? configuration.queue : QueuePolicy()
         self.now = now
+        self.stopPrices = configuration.stopPrices
         self.preempts = configuration.preempts
     }
 

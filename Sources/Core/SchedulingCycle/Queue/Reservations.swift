@@ -63,6 +63,13 @@ struct Reservations {
     /// Whether a workload that does not fit now may fit later without further evictions.
     var hasLeavingPods: Bool { !self.leaving.isEmpty }
 
+    var leavingPods: Set<Int> { self.leaving }
+
+    /// Says whether these terminating pods count as leaving.
+    mutating func expect(_ pods: [Int], _ areLeaving: Bool) {
+        if areLeaving { self.leaving.formUnion(pods) } else { self.leaving.subtract(pods) }
+    }
+
     /// Reserves these places, all or none, which are free once the `awaited` pods are gone.
     mutating func reserve(
         _ places: [(pod: Int, node: Int)], awaiting awaited: [Int], in state: inout SolverState

@@ -169,7 +169,8 @@ extension PlanningCycle {
         let own: Bool = victims.contains {
             self.rules.policy.owner(of: self.snapshot.pods[$0.pods[0]]) == unit.ticket.owner
         }
-        guard !self.waitsForPurchase(unit, sparing: victims, areOwn: own) else {
+        let ends: Bool = victims.flatMap(\.pods).contains { self.snapshot.pods[$0].endsIfStopped }
+        guard !((own || ends) && self.mayGetNewNode(unit)) else {
             self.preemption.deferredPods += unit.pods
             return false
         }

@@ -113,6 +113,13 @@ package struct Trial: Sendable {
     /// Like `starts`, and also says why the other pods would wait.
     package func plan() throws(RefusedPlan) -> Plan { try self.plan(detail: .reasons) }
 
+    /// The victims of each preemption that the waiting pods would make.
+    package func victims() throws(RefusedPlan) -> [[PodKey]] {
+        var trial: Trial = self
+        (trial.configuration.preempts, trial.configuration.purchaseTerms) = (true, nil)
+        return try trial.plan(detail: .pending).preemptions.flatMap(\.disruptions).map(\.pods)
+    }
+
     private func plan(detail: PlanDetail) throws(RefusedPlan) -> Plan {
         let holders: Set<PodKey> = Set(self.reservations.flatMap(\.places).map(\.pod))
         let absent: Set<PodKey> = self.withheld.subtracting(holders)

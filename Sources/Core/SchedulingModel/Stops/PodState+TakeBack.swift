@@ -46,6 +46,10 @@ extension PodState {
 
     /// Whether a take-back or a failed start suspends the pod's Job and evicts nothing, which uses no retry.
     package var isSuspendedToStop: Bool {
+        self.isSuspendedForPreemptor || self.stopCost.suspension == .ofShards && self.group != nil
+    }
+
+    package var isSuspendedForPreemptor: Bool {
         self.stopCost.suspension == .ofOnePod || self.stopCost.suspension == .ofGang && self.group != nil
     }
 

@@ -19,6 +19,9 @@ package struct Replica: Hashable, Sendable {
     /// Only the control loop sets this.
     package var loss: Loss?
 
+    /// Whether the pod waits, and is its service's only replica, which no move may stop. Only the control loop sets this.
+    package var isOnly: Bool = false
+
     /// How long a replica without a probe is assumed to load.
     package static let loadSeconds: Int64 = 600
 

@@ -20,8 +20,8 @@ package struct StopCost: Hashable, Sendable {
         case checkpoints(seconds: Int32)
         /// `safe-to-evict: "true"`.
         case safeToEvict
-        /// The operator has set `capacity.lostWorkHours`.
-        case lostWorkHours
+        /// The operator has set `capacity.jobsResume`.
+        case jobsResume
         /// The owner replaces the pod, and nothing says that the program resumes.
         case noCheckpoints
         /// A StatefulSet with GPUs, no probe and no known owner. It may be a training job.
@@ -42,7 +42,7 @@ package struct StopCost: Hashable, Sendable {
         package var kind: Kind {
             switch self {
             case .replica: .serves
-            case .unstated, .checkpoints, .safeToEvict, .lostWorkHours: .resumes
+            case .unstated, .checkpoints, .safeToEvict, .jobsResume: .resumes
             case .noCheckpoints, .mayTrain: .repeats
             case .session, .ungatedLauncher, .unknownOwner, .noController, .noRetries, .endingWorkQueue, .ownerFails:
                 .ends
@@ -53,7 +53,7 @@ package struct StopCost: Hashable, Sendable {
         package var hasNoSuccessor: Bool {
             switch self {
             case .noController, .noRetries, .endingWorkQueue, .ownerFails: true
-            case .unstated, .replica, .checkpoints, .safeToEvict, .lostWorkHours, .noCheckpoints, .mayTrain, .session,
+            case .unstated, .replica, .checkpoints, .safeToEvict, .jobsResume, .noCheckpoints, .mayTrain, .session,
                 .ungatedLauncher, .unknownOwner:
                 false
             }
@@ -72,33 +72,17 @@ package struct StopCost: Hashable, Sendable {
         case failsOwner
     }
 
-    /// Whether a take-back suspends the pod's Job, because evictions would use up its retries.
+    /// Whether a stop suspends the pod's Job, because evictions would use up its retries.
     package enum Suspension: Hashable, Sendable {
         case never
         /// The Job runs only this pod.
         case ofOnePod
         /// The Job's pods are a gang that stops as a whole in any case.
         case ofGang
+        /// The same, but its pods may be independent. A preemption evicts single ones.
+        case ofShards
         /// The Job is not suspended, because that would also stop pods that need not stop.
         case ofLoosePods
-    }
-
-    /// The runs that a pod's predecessors have lost.
-    package struct LostRuns: Hashable, Sendable {
-        package private(set) var count: UInt16 = 0
-        package private(set) var seconds: Int32 = 0
-
-        package init() {}
-
-        package init(count: Int64, seconds: Int64) {
-            self.count = UInt16(clamping: count)
-            self.seconds = Int32(clamping: max(0, seconds))
-        }
-
-        package mutating func add(seconds: Int64) {
-            self.count = UInt16(clamping: Int(self.count) + 1)
-            self.seconds = Int32(clamping: seconds.addingSaturated(Int64(self.seconds)))
-        }
     }
 
     /// The annotation that sets `hasConsent`.
@@ -109,8 +93,14 @@ package struct StopCost: Hashable, Sendable {
     /// Set if the stop of the pod's gang, or of its Job's pods on one node, costs more than that of the pod.
     package var sharedCause: Cause?
     package var peerLoss: PeerLoss = .restarts
-    /// Only the control loop sets this, for work that repeats.
-    package var lostRuns: LostRuns = LostRuns()
+    /// Whether a predecessor that repeats has lost its node. Only the control loop sets this.
+    package var hasLostRun: Bool = false
+    /// Whether work that repeats may be bought spot, because nothing else is for sale. Only the control loop sets this.
+    package var acceptsSpot: Bool = false
+    /// The most time that the pod takes to leave. Only the control loop sets this.
+    package var graceSeconds: UInt16 = 30
+    /// When a terminating pod's grace period ends, in seconds since 1970; 0 if unknown. Only the control loop sets this.
+    package var goneBySeconds: Int64 = 0
     /// Whether the pod of a job has an `emptyDir` on disk, and does not say that it is safe to evict.
     package var hasLocalData: Bool = false
 

@@ -123,14 +123,24 @@ extension CapacitySettings {
         self.init()
         fields.refuseFields(besides: [
             "lostWorkHours", "restartHours", "emptyDelaySeconds", "unreadyDelaySeconds", "consolidateAfterSeconds",
-            "hoursPerWeek", "maxUSDPerHour", "maxUSDPerMonth", "leavePodsToAutoscaler",
+            "hoursPerWeek", "maxUSDPerHour", "maxUSDPerMonth", "leavePodsToAutoscaler", "jobsResume", "trySpotOnce",
         ])
         self.leavesPodsToAutoscaler = fields.boolean("leavePodsToAutoscaler") ?? true
         self.maxPerHourMicroUSD = fields.spendLimit("maxUSDPerHour")
         self.maxPerMonthMicroUSD = fields.spendLimit("maxUSDPerMonth")
         let (hoursOfAYear, secondsOfAMonth) = (8760, 2_592_000)
+        self.triesSpotOnce = fields.boolean("trySpotOnce")
+        self.jobsResume = fields.boolean("jobsResume") ?? false
         if let hours = fields.positiveNumber("lostWorkHours", atMost: hoursOfAYear) {
-            (self.lostWorkHours, self.assumesCheckpoints) = (hours, true)
+            self.lostWorkHours = hours
+            // Earlier releases took the number for that statement too.
+            if !fields.has("jobsResume") {
+                fields.report(
+                    "jobsResume",
+                    expected:
+                        "a choice beside lostWorkHours: `jobsResume: true` if every job with retries resumes from checkpoints, otherwise `jobsResume: false`"
+                )
+            }
         }
         self.restartHours = fields.positiveNumber("restartHours", atMost: hoursOfAYear) ?? self.restartHours
         self.emptyDelaySeconds =

@@ -113,9 +113,11 @@ public struct PoolSettings: Hashable, Sendable {
 /// Settings for all pools: estimates of lost work and restart time, delays before scale-down, and hours of use per
 /// week.
 public struct CapacitySettings: Hashable, Sendable {
-    public var lostWorkHours = 0.25 { didSet { self.assumesCheckpoints = true } }
-    /// Whether `lostWorkHours` was set. All work that gets a new pod then counts as resuming.
-    package var assumesCheckpoints = false
+    public var lostWorkHours = 0.25
+    /// Whether all work that gets a new pod counts as resuming.
+    package var jobsResume: Bool = false
+    /// Whether a job that would repeat and states no run time gets one try on spot. Nil for the default.
+    package var triesSpotOnce: Bool?
     public var restartHours = 0.2
     /// How long a bought node has to be empty before it is removed.
     public var emptyDelaySeconds = 300.0

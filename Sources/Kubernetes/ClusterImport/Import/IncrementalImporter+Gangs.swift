@@ -187,10 +187,11 @@ extension IncrementalImporter {
             cost.peerLoss = pod.peerAnswer == .goesOn ? .goesOn : lossOfGang
             let stopsAlone = membership.map { cost.peerLoss == .goesOn && optional.contains($0.group) } ?? true
             cost.sharedCause = !stopsAlone && cause.kind > cost.ownCause.kind ? cause : pod.causeOfJob
-            if cost.suspension == .ofGang || cost.suspension == .ofLoosePods {
+            if cost.suspension != .never, cost.suspension != .ofOnePod {
                 let stopsWhole: Bool =
                     isRigid && membership != nil && resolution.groups[0].minMember >= self.jobSize(of: pod, in: gang)
-                cost.suspension = stopsWhole ? .ofGang : .ofLoosePods
+                cost.suspension =
+                    !stopsWhole ? .ofLoosePods : resolution.groups[0].isEvictedSingly ? .ofShards : .ofGang
             }
             // Berth may not have placed a launcher, or the member may have been added later.
             if borrows, !state.usesDevices || state.node != nil, cost.startTerms != .brief {

@@ -171,7 +171,9 @@ public final class IncrementalImporter {
         if key.kind.subject == .queues { return }
         if key.kind.subject == .topology { self.mustReadDeclaredTopology = true }
         if key.kind == .csiDriver || key.kind == .csiNode { self.mustReadDrivers = true }
+        let formerNode: String? = self.objects.node(ofClaim: key)
         let dependencies = self.objects.put(object, key)
+        self.staleNodes.formUnion([formerNode, self.objects.node(ofClaim: key)].compactMap(\.self))
         var found = self.objects.findings(about: key)
         if let object, key.kind.workload != nil {
             found += DeadlineAnnotations.findings(ofWorkload: object) + StopCostReader.findings(ofWorkload: object)

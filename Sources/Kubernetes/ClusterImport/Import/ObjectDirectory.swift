@@ -39,6 +39,7 @@ final class ObjectDirectory {
     private var cardsByNode: [String: [RegisteredDevice]] = [:]
     private var cordonedCardsByNode: [String: [RegisteredDevice]] = [:]
     private var slicesByListAttribute: [String: Set<String>] = [:]
+    private var claimsByNode: [String: Set<String>] = [:]
     private var knownOffers = DeviceOffers.Summary()
     /// The kinds that were listed from a running cluster; nil for files.
     private(set) var listedKinds: Set<ObjectKind>?
@@ -92,6 +93,15 @@ final class ObjectDirectory {
     /// The object, without recording the look-up as a dependency.
     func stored<Object: ObjectReadable>(_ kind: ObjectKind, _ namespace: String, _ name: String) -> Object? {
         self.entries[kind]?[namespace]?[name]?.read()
+    }
+
+    /// Nil unless the key is that of a NodeClaim with a node.
+    func node(ofClaim key: ObjectKey) -> String? {
+        key.kind == .nodeClaim ? (self.stored(key.kind, "", key.name) as NodeClaimExpiry?)?.nodeName : nil
+    }
+
+    func expirySeconds(ofNode name: String) -> Int64? {
+        self.claimsByNode[name]?.compactMap { (self.stored(.nodeClaim, "", $0) as NodeClaimExpiry?)?.seconds }.min()
     }
 
     func storedObject(_ kind: ObjectKind, _ namespace: String, _ name: String) -> ManifestObject? {
@@ -287,6 +297,8 @@ final class ObjectDirectory {
     /// - Parameter object: Nil if it was deleted.
     /// - Returns: The dependencies that changed.
     func put(_ object: ManifestObject?, _ key: ObjectKey) -> [Dependency] {
+        let formerNode: String? = self.node(ofClaim: key)
+        defer { self.claimsByNode.move(key.name, from: formerNode, to: self.node(ofClaim: key)) }
         let wasEmpty = self.entries[key.kind] == nil
         let traits = key.kind.workload == nil ? nil : self.traits(of: key)
         if let object {

@@ -30,6 +30,8 @@ extension ObjectKind {
     static let nodeResourceTopology = ObjectKind(
         "NodeResourceTopology.topology.node.k8s.io", plural: "noderesourcetopologies", isClusterWide: true,
         readAs: NodeResourceTopology.self)
+    static let nodeClaim = ObjectKind(
+        "NodeClaim.karpenter.sh", plural: "nodeclaims", isClusterWide: true, readAs: NodeClaimExpiry.self)
     static let resourceSlice = ObjectKind(
         "ResourceSlice.resource.k8s.io", plural: "resourceslices", isClusterWide: true, about: .devices,
         readAs: ResourceSlice.self)
@@ -51,7 +53,7 @@ extension ObjectKind {
     static let basic: [ObjectKind] = [
         .namespace, .volume, .volumeClaim, .resourceQuota, .node, .pod, .limitRange, .priorityClass, .budget,
         .runtimeClass, .storageClass, .csiNode, .csiDriver, .storageCapacity, .resourceSlice, .deviceClass,
-        .deviceTaintRule, .resourceClaim, .resourceClaimTemplate, .computeDomain, .nodeResourceTopology,
+        .deviceTaintRule, .resourceClaim, .resourceClaimTemplate, .computeDomain, .nodeResourceTopology, .nodeClaim,
     ]
 
     /// The kinds for which the import has to distinguish an empty list from a list that was not read.

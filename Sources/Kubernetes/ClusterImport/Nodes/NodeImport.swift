@@ -86,6 +86,7 @@ struct NodeImport {
         }
         state.creationSeconds = node.metadata.creationSeconds ?? 0
         state.endSeconds = node.metadata.annotations[Self.endAnnotation].flatMap(RFC3339.seconds)
+        state.expirySeconds = self.objects.expirySeconds(ofNode: node.metadata.name)
         state.drainSeconds = Self.drainSeconds(of: node, problems: &problems)
         state.notReadySinceSeconds = Self.notReadySeconds(of: node) ?? 0
         return ImportedNode(state: state, devices: devices, problems: problems + devices.problems)

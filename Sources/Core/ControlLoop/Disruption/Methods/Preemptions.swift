@@ -41,9 +41,9 @@ struct Preemptions: Sendable {
                 pods: Eviction(preemption.victims.map { ($0, reason) }) { $1 },
                 preemptors: preemption.reservations.map(\.pod),
                 gangs: Set(preemption.disruptions.compactMap(\.group)))
-            // Only the victims of a take-back get a notice.
+            // No preemptor waits for the hour's warning of a take-back.
             func isLinked(_ other: Victims) -> Bool {
-                !other.gangs.isDisjoint(with: new.gangs) && other.pods.values.first?.needsNotice == reason.needsNotice
+                !other.gangs.isDisjoint(with: new.gangs) && other.pods.values.first?.isPreemption == reason.isPreemption
             }
             while !new.gangs.isEmpty, let other = all.firstIndex(where: isLinked).map({ all.remove(at: $0) }) {
                 new = Victims(

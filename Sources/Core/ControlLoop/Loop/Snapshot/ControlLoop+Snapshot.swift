@@ -40,10 +40,8 @@ extension ControlLoop {
     private mutating func notePodsChangedWithoutEvent(_ now: Instant) {
         for pod in self.decisions.takeChangedPods() { self.kept.noteChange(of: pod) }
         self.kept.noteIndirectChanges(in: self.cluster, self.decisions, self.configuration, now)
-        if self.hasPools || !self.spotAvoidance.isEmpty {
-            for pod in self.spotAvoidance.review(self.kept.changedPods, self.purchaseWaits, self.view) {
-                self.kept.noteChange(of: pod)
-            }
+        for pod in self.spotAvoidance.review(self.kept.changedPods, self.purchaseWaits, self.view) {
+            self.kept.noteChange(of: pod)
         }
         if self.configuration.planner.preempts { self.kept.reviewUnsettledGroups(in: self.cluster, self.decisions) }
     }

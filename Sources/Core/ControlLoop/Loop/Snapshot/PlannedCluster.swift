@@ -39,6 +39,7 @@ struct PlannedCluster {
         if !self.decided.endSecondsByMachine.isEmpty, node.endSeconds == nil, let machine = node.machine {
             node.endSeconds = self.decided.endSecondsByMachine[machine]
         }
+        if node.endSeconds == nil, let expiry = node.expirySeconds { node.endSeconds = expiry }
         if !self.decided.spotMachines.isEmpty, node.machine.map(self.decided.spotMachines.contains) == true {
             node.isSpot = true
         }
@@ -68,12 +69,23 @@ struct PlannedCluster {
         if state.node == nil, self.spotAvoidance.pods.contains(state.key), !self.view.isPaused || state.replica == nil {
             state.constraints.avoidsSpot = true
         }
+        if state.node == nil { self.avoidEnds(&state) }
         if state.node == nil, self.spentMonth.newJobs.contains(state.key) { state.constraints.avoidsPaidNodes = true }
         if state.node == nil, let nodes = self.decided.avoidedNodes[state.key] { state = state.avoiding(nodes) }
         self.decided.probation.restrict(&state, in: self.view.groups)
         state.markRefused(ifAmong: self.decided.pausedControllers)
         if self.decided.drains.isActive { state = self.decided.drains.admitting(state) }
         return self.withPreemptionFacts(state, pod)
+    }
+
+    /// A pod always takes the node that was bought for it, and a paused Berth would buy no other.
+    private func avoidEnds(_ pod: inout PodState) {
+        if self.spotAvoidance.excused.contains(pod.key) { pod.stopCost.acceptsSpot = true }
+        guard let wish = self.spotAvoidance.ends.wishes[pod.key] else { return }
+        pod.replica?.isOnly = true
+        if !self.view.isPaused, self.decided.boughtNodes[pod.key] == nil, let seconds = wish.leastEndSeconds {
+            pod.constraints.leastEndSeconds = seconds
+        }
     }
 
     private func plannedState(_ pod: ObservedPod) -> PodState? {
@@ -111,7 +123,12 @@ struct PlannedCluster {
     private func withPreemptionFacts(_ state: PodState, _ pod: ObservedPod) -> PodState {
         var state = state
         self.view.history.apply(to: &state)
-        if state.isTerminating { state.isTerminationOverdue = self.view.isTerminationOverdue(state.key, self.view.now) }
+        if state.isTerminating {
+            state.isTerminationOverdue = self.view.isTerminationOverdue(state.key, self.view.now)
+            state.stopCost.goneBySeconds = pod.terminatesBySeconds ?? 0
+        } else if state.node != nil, ![0, state.stopCost.graceSeconds].contains(pod.graceSeconds) {
+            state.stopCost.graceSeconds = pod.graceSeconds
+        }
         // A pod is not a victim while its binding is in progress, because the binding may still succeed. Neither is a
         // pod on which the API server recently rejected an action.
         if state.node != nil, pod.state.node == nil || self.view.decisions.isLeftAlone(state.key, self.view.now) {

@@ -176,6 +176,11 @@ private struct Draft {
         self.add(ExpiryTurns.survey(outlook.placesOnReadyNodes(self.view), self.view))
         let moves: [Move] = try leaving.moves(outlook.prospects(self.view), plan, snapshot, self.view)
         self.add(moves.map(Proposal.move))
+        if moves.isEmpty, !leaving.drained.isEmpty {
+            let stuck: [PodKey] =
+                self.loop.hasPools ? (purchases?.unserved ?? []).map(\.pod) : outlook.plan.pending.map(\.pod)
+            self.add(try leaving.evictionsForPreempting(among: Set(stuck), plan, snapshot, self.view))
+        }
         self.add(outlook.servedGangs(self.view).map(Proposal.moveGang))
         let reserved = outlook.nodesForRunningPods(self.view).union(promised).union(
             moves.flatMap(\.places).map(\.node))

@@ -348,7 +348,9 @@ struct NodeLaunches: Sendable {
         if view.cluster.isPaused, launch.claim.phase == .launching, !launch.isOrdered {
             launch.close(view, doubtMillis: self.configuration.doubtMillis)
         }
-        if let text = view.templates.pool(named: launch.claim.pool)?.providerText, text != launch.claim.provider {
+        if let text = view.templates.pool(named: launch.claim.pool)?.providerText, !text.isEmpty,
+            text != launch.claim.provider
+        {
             launch.claim.provider = text
         }
         let isOver = launch.isOver

@@ -8,7 +8,8 @@ package struct WorkHistory: Hashable, Sendable {
         package let stopSeconds: Int64
         /// See `PodState.preemptionCount`.
         package var evictionCount: Int = 0
-        package var lostRuns: StopCost.LostRuns = StopCost.LostRuns()
+        /// See `StopCost.hasLostRun`.
+        package var hasLostRun: Bool = false
         /// For the successor of a borrower, which returns to its place in the queue.
         package var waitingSinceSeconds: Int64?
 
@@ -46,7 +47,7 @@ package struct WorkHistory: Hashable, Sendable {
         if pod.node == nil, let since = losses.waitingSinceSeconds {
             pod.creationSeconds = min(since, pod.creationSeconds)
         }
-        if pod.stopCost.kind == .repeats { pod.stopCost.lostRuns = losses.lostRuns }
+        if pod.stopCost.kind == .repeats { pod.stopCost.hasLostRun = losses.hasLostRun }
     }
 
     /// Whether the pod may replace one that was moved. Such a pod is marked when it is placed.

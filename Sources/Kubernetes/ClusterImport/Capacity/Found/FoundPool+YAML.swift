@@ -7,7 +7,9 @@ extension FoundPool {
         let head = "apiVersion: \(BerthConfiguration.apiVersion)\nkind: \(BerthConfiguration.kind)\n"
         guard !pools.isEmpty else { return head + "# No pool with accelerators was found.\npools: []\n" }
         return head + "capacity:\n  # Berth buys nothing above this total price. Set your own.\n"
-            + "  maxUSDPerHour: \(Self.suggestedUSDPerHour(pools))\npools:\n" + pools.map(\.yaml).joined()
+            + "  maxUSDPerHour: \(Self.suggestedUSDPerHour(pools))\n"
+            + "  # As in a discovered pool, a Job without checkpoints gets one try on spot.\n  trySpotOnce: true\npools:\n"
+            + pools.map(\.yaml).joined()
     }
 
     /// Enough for eight of the most expensive machine.

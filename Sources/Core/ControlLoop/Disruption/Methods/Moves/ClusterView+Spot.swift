@@ -9,7 +9,7 @@ extension ClusterView {
         guard case let rule = self.spotRule, rule.hasChoice else { return [] }
         let jobs = pods.filter { $0.node != nil && $0.usesDevices && $0.stopCost.kind != .serves }
         let workloads = Dictionary(grouping: jobs, by: self.gangs.gang).flatMap { $0 == nil ? $1.map { [$0] } : [$1] }
-        return Set(workloads.filter { rule.successorsAvoidSpot($0, atSeconds: self.wallSeconds) }.joined().map(\.key))
+        return Set(workloads.filter { rule.successorsAvoidSpot($0) }.joined().map(\.key))
             .union(self.anchors)
     }
 }

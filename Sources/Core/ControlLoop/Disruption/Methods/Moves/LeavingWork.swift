@@ -182,6 +182,38 @@ struct LeavingWork {
         return nil
     }
 
+    /// Evicts one drained replica that gets no node, if its successor can preempt work that is not dear.
+    ///
+    /// - Parameter stuck: The pods that neither fit nor get a new node.
+    func evictionsForPreempting(
+        among stuck: Set<PodKey>, _ plan: Plan, _ snapshot: ClusterSnapshot, _ view: ClusterView
+    ) throws(RefusedPlan) -> [Proposal] {
+        guard view.configuration.planner.preempts, plan.preemptions.isEmpty else { return [] }
+        let replicas: [Unit] = self.units.filter { unit in
+            guard unit.purpose == .drain, stuck.isSuperset(of: unit.leaving),
+                let service = unit.pods[0].replica?.service
+            else { return false }
+            // The successor of the last one must have its node first.
+            return unit.pods.allSatisfy { $0.succession == .placedByBerth && $0.mayPreempt }
+                && view.cluster.pods(of: service).allSatisfy { $0.state.node != nil && !view.isLeaving($0) }
+        }
+        guard !replicas.isEmpty else { return [] }
+        let settled: Trial = MoveTrials.settled(plan, snapshot, closing: Set(self.passing), view)
+        let first: Int = Int((view.wallSeconds / 60).magnitude % UInt64(replicas.count))
+        for unit in (replicas[first...] + replicas[..<first]).prefix(Self.trialLimit) {
+            var trial: Trial = settled
+            trial.move(Set(unit.pods.map(\.key)))
+            let victims: [PodState] = view.states(of: try trial.victims().joined())
+            guard !victims.isEmpty, !victims.contains(where: { $0.replica != nil }),
+                !view.configuration.planner.stopPrices.isDear(victims, atSeconds: view.wallSeconds),
+                let node = unit.pods.compactMap(\.node).first(where: { view.nodes[$0].map(view.isDraining) == true })
+            else { continue }
+            let reasons: Eviction = unit.pods.reduce(into: [:]) { $0[$1.key] = .replaced(node) }
+            return [.evict(reasons, groups: Set(unit.pods.compactMap(\.group)).sorted(), waiting: [])]
+        }
+        return []
+    }
+
     /// Gives up the bought nodes that a drain has emptied, whatever their pools' minimums and delays are.
     static func scaleDowns(_ view: ClusterView) -> [Proposal] { Self.scaleDowns(of: view.vacatedNodes, view) }
 

@@ -22,8 +22,7 @@ struct MoveTrials {
         self.pools = view.poolsWithoutLeaving
         self.candidates = MoveCandidates(view)
         self.planner = ConsolidationPlanner()
-        self.planner.lostWorkHours = view.configuration.interruptions.lostWorkHours
-        self.planner.restartHours = view.configuration.interruptions.restartHours
+        self.planner.stopPrices = view.configuration.interruptions.stopPrices
         self.planner.nodePrices = view.nodePrices
     }
 

@@ -124,7 +124,7 @@ extension MovesForGangs {
 
     /// Whether the pod has lost no run, and is not placed through the extender, which could not keep its successor's node.
     private static func isWorthMoving(_ pod: PodState, _ view: ClusterView) -> Bool {
-        !pod.isTerminating && pod.stopCost.lostRuns.count == 0
+        !pod.isTerminating && !pod.stopCost.hasLostRun
             && view.pods[pod.key].map { $0.asksExtender && !$0.isPinnedByUs } == false
     }
 
