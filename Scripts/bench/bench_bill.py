@@ -58,27 +58,29 @@ def ideal_usd(jobs: list[Job], zones: list[list[int]]) -> float:
     return usd
 
 
-def simulate(berth: str, jobs: list[Job], zones: list[list[int]], **columns: int) -> dict[str, Any]:
+def simulate(berth: str, jobs: list[Job], zones: list[list[int]], has_try: bool = False,
+             **columns: int) -> dict[str, Any]:
     """The report of a replay. Each further column has one value for all jobs."""
     rows = [("submit_s", "duration_s", "gpus", "user", *columns), *((*job, *columns.values()) for job in jobs)]
     with tempfile.TemporaryDirectory() as name:
         folder = pathlib.Path(name)
         (folder / "jobs.csv").write_text("".join(",".join(map(str, row)) + "\n" for row in rows))
-        write_market(zones, folder)
+        write_market(zones, folder, has_try)
         command = [berth, "simulate", "jobs", "--jobs", f"{folder}/jobs.csv", "--config", f"{folder}/berth.yaml",
                    "--spot", name, "-o", "json"]
         report: dict[str, Any] = json.loads(subprocess.run(command, capture_output=True, check=True).stdout)
     return report
 
 
-def write_market(zones: list[list[int]], folder: pathlib.Path) -> None:
+def write_market(zones: list[list[int]], folder: pathlib.Path, has_try: bool = False) -> None:
     for number, zone in enumerate(zones):
         (folder / f"z{number}.json").write_text(json.dumps({"metadata": {"gap_seconds": TICK}, "data": zone}))
     prices = [{"instanceType": "box", "capacityType": kind, "usdPerHour": usd}
               for kind, usd in (("spot", SPOT_USD), ("on-demand", ON_DEMAND_USD))]
     pool = {"name": "gpus", "instanceTypes": ["box"], "zones": ["z0", "z1", "z2"], "bootSeconds": 300,
             "prices": prices, "machineTypes": [{"name": "box", "cpu": 96, "memoryMiB": 1048576, "deviceCount": 8}]}
-    settings = {"apiVersion": "berth.dev/v1alpha1", "kind": "BerthConfiguration", "pools": [pool]}
+    settings = {"apiVersion": "berth.dev/v1alpha1", "kind": "BerthConfiguration", "pools": [pool],
+                "capacity": {"trySpotOnce": has_try}}
     (folder / "berth.yaml").write_text(json.dumps(settings))
 
 

@@ -54,7 +54,7 @@ struct StopCostPlanTests {
     func sweep(retries: Int) {
         let job = Self.job("parallelism: 8, completions: 100, backoffLimit: \(retries),").replacing(
             "gpu: 8", with: "gpu: 1")
-        let settings = Self.pools() + "\ncapacity: {trySpotOnce: true}"
+        let settings = Self.pools().replacing("pools:", with: "capacity: {trySpotOnce: true}, pools:")
         #expect(SmallPlan([job], configuration: settings).table.contains(" on-demand ") == (retries < 8))
     }
 
@@ -74,6 +74,22 @@ struct StopCostPlanTests {
             Manifest.file((nodes + claims + [Self.job("")]).joined(separator: "\n---\n"), name: "a.yaml")
         ]).standardOutput
         #expect(text.contains("\"node\":\"\(names[names.count - 1])\""), "\(text)")
+    }
+
+    @Test(
+        "a replica preempts beside a pod that may terminate for minutes",
+        arguments: [("20:00:20", false), ("20:10:00", true)])
+    func slowPod(end: String, preempts: Bool) {
+        let objects = [
+            SmallPlan.node("a"), SmallPlan.node("b"), SmallPlan.pod("batch", on: "b", gpus: 8, owner: "Job/batch"),
+            SmallPlan.pod("old", on: "a", gpus: 8).replacing(
+                "labels: {}", with: "deletionTimestamp: '2026-11-23T\(end)Z'"),
+            SmallPlan.pod("chat", on: nil, gpus: 8, owner: "ReplicaSet/chat", spec: "priority: 9,"),
+        ]
+        let text = PlanRun(request: .init(atSeconds: 1_795_464_000)).respond(to: [
+            Manifest.file(objects.joined(separator: "\n---\n"), name: "a.yaml")
+        ]).standardOutput
+        #expect(text.contains("evicts default/batch") == preempts, "\(text)")
     }
 
     @Test("a job that has just begun is a cheaper victim than one that saves once a day")

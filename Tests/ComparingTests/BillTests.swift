@@ -15,7 +15,6 @@ struct BillTests {
     private func autoscaled(_ pods: PodState..., pool: PoolSettings? = .gpus) -> Story {
         var story = Story()
         story.settings.pools = pool.map { [$0] } ?? []
-        story.settings.capacity.triesSpotOnce = true
         for pod in pods {
             let node = "for-\(pod.key.name)"
             story.addMachine(node, from: 200, to: 800 + 2 * Self.hour)

@@ -1,4 +1,5 @@
 import BerthSettings
+import CapacityPlanner
 import ControlLoop
 import SchedulingCycle
 import SchedulingModel
@@ -62,6 +63,7 @@ struct Story {
     func comparison(of history: History) throws -> Comparison {
         var configuration = ControlLoopConfiguration()
         (configuration.planner.queue, configuration.planner.preempts) = (.standard, true)
+        configuration.interruptions.triesSpotOnce = self.settings.capacity.triesSpotOnce ?? true
         return try Comparison(history, configuration: configuration, settings: self.settings)
     }
 }

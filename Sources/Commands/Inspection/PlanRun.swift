@@ -258,6 +258,7 @@ package struct PlanRun: Sendable {
             let facts = LoopFacts(
                 records: records, quotas: QuotaRoom(objects), refusals: objects.compactMap(KubeletRefusal.init),
                 stranded: Self.strandedPods(objects, cluster.snapshot), moved: Self.movedPods(objects),
+                leaving: Self.podsWithOwnGrace(objects),
                 foreign: snapshot.foreignPods(among: objects, settings),
                 // The controller does not know the pools that a plan finds, so it buys nothing in place of spot.
                 purchaseWaits: PurchaseWaits(
@@ -351,7 +352,11 @@ package struct PlanRun: Sendable {
                 || ObservedPodReader.lostMember(namedBy: object) != nil
                 || pin != nil && ObservedPodReader.schedulerVerdict(on: object)?.isError == true
         }
-        return Dictionary(pods.map { (PodKey(namespace: $0.key.namespace, name: $0.key.name), $0) }) { $1 }
+        return Dictionary(pods.map { (Self.key(ofPod: $0), $0) }) { $1 }
+    }
+
+    private static func key(ofPod object: ManifestObject) -> PodKey {
+        PodKey(namespace: object.key.namespace.isEmpty ? "default" : object.key.namespace, name: object.key.name)
     }
 
     /// The successors of pods that Berth has moved.
@@ -359,7 +364,17 @@ package struct PlanRun: Sendable {
         let pods = objects.lazy.filter {
             $0.kind == "Pod" && $0.value["metadata"]?["annotations"]?[PlacementMarks.followsMove] != nil
         }
-        return Set(pods.map { PodKey(namespace: $0.key.namespace, name: $0.key.name) })
+        return Set(pods.map(Self.key))
+    }
+
+    /// The pods that are terminating, or whose grace period is not Kubernetes' default.
+    private static func podsWithOwnGrace(_ objects: [ManifestObject]) -> [PodKey: ManifestObject] {
+        let pods: [ManifestObject] = objects.filter {
+            $0.kind == "Pod"
+                && ($0.value["metadata"]?["deletionTimestamp"] != nil
+                    || $0.value["spec"]?["terminationGracePeriodSeconds"]?.integer ?? 30 != 30)
+        }
+        return Dictionary(pods.map { (Self.key(ofPod: $0), $0) }) { $1 }
     }
 
     /// What the controller's loop would know besides the snapshot.
@@ -370,6 +385,8 @@ package struct PlanRun: Sendable {
         /// See `strandedPods`.
         let stranded: [PodKey: ManifestObject]
         let moved: Set<PodKey>
+        /// See `podsWithOwnGrace`.
+        let leaving: [PodKey: ManifestObject]
         /// See `ControlLoopConfiguration.foreignPods`.
         let foreign: [ObservedPod]
         var purchaseWaits: PurchaseWaits
@@ -401,6 +418,9 @@ package struct PlanRun: Sendable {
                 facts.stranded[state.key].map { reader.observed($0, state) }
                 ?? ObservedPod(state: state, uid: "", version: 0, mechanism: .scheduler)
             pod.followsMove = facts.moved.contains(state.key)
+            if let seen = facts.leaving[state.key].map({ reader.observed($0, state) }) {
+                (pod.graceSeconds, pod.terminatesBySeconds) = (seen.graceSeconds, seen.terminatesBySeconds)
+            }
             return pod
         }
         let cluster = ObservedCluster(

@@ -82,6 +82,8 @@ package struct PackingTrial {
             guard moving.contains(pod.key) else { return pod }
             var pod = pod
             pod.schedulingPhase = .pending
+            // kube-scheduler would place it, and keeps no work off spot.
+            pod.stopCost = StopCost(.unstated)
             pod.nominatedNode = nil
             pod.dropDevices()
             return pod
