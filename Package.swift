@@ -298,13 +298,14 @@ let package = Package(
             "CloudProvidersTests",
             imports: [
                 "CloudProviders", "ClusterImport", "FakeKubernetesAPI", "HTTPTransport", "KubernetesAPI",
-                "KubernetesClient", "SchedulingModel", "SimulatedProvider",
+                "KubernetesClient", "Primitives", "SchedulingModel", "SimulatedProvider",
             ]),
         tests("ClusterImportTests", imports: ["ClusterImport", "KubernetesAPI", "SchedulingModel", "TestSupport"]),
         tests(
             "ComparingTests",
             imports: [
-                "BerthSettings", "ClusterHistory", "CommandIO", "Comparing", "ControlLoop", "PlanReport",
+                "BerthSettings", "CapacityPlanner", "ClusterHistory", "CommandIO", "Comparing", "ControlLoop",
+                "PlanReport",
                 "SchedulingCycle", "SchedulingModel", "TestSupport",
             ]),
         tests(

@@ -92,6 +92,20 @@ struct StopCostPlanTests {
         #expect(text.contains("evicts default/batch") == preempts, "\(text)")
     }
 
+    @Test("a snapshot with lostWorkHours alone opens, and its jobs resume")
+    func earlierSnapshot() {
+        let snapshot = """
+            {apiVersion: berth.dev/v1alpha1, kind: Snapshot, metadata: {name: berth}, time: "2026-11-02T10:00:00Z",
+             configuration: {apiVersion: berth.dev/v1alpha1, kind: BerthConfiguration, capacity: {lostWorkHours: 0.25}}}
+            """
+        let objects = [snapshot, SmallPlan.node("a"), SmallPlan.pod("p", on: "a", gpus: 8, owner: "Job/j")]
+        let response = PlanRun(request: .init(explain: "default/p")).respond(to: [
+            Manifest.file(objects.joined(separator: "\n---\n"), name: "a.yaml")
+        ])
+        #expect(response.standardOutput.contains("capacity.jobsResume is set"), "\(response.standardOutput)")
+        #expect(!response.standardError.contains("jobsResume"))
+    }
+
     @Test("a job that has just begun is a cheaper victim than one that saves once a day")
     func rareCheckpoints() {
         let running = [("daily", "berth.dev/checkpoint-every: 24h", "00:00"), ("fresh", "", "19:58")].flatMap {

@@ -46,17 +46,19 @@ struct PurchaseScopes {
         var scope = PurchaseScope(avoidsSpot: states.contains(where: \.isAnchor) || self.spotRule.avoidsSpot(states))
         scope.needsNoAccelerator = self.sparesAccelerators && !states.contains(where: \.justifiesAccelerators)
         scope.isSeenByAutoscaler = states.allSatisfy { self.seenByAutoscaler.contains($0.key) }
-        guard !self.lifetimes.isEmpty, let longest = states.compactMap(\.wantedSeconds).max(),
-            let tooShort = self.lifetimes.last(where: { $0 < longest })
+        guard !self.lifetimes.isEmpty, let wanted = states.compactMap(\.wantedSeconds).max(), self.lifetimes[0] < wanted
         else { return scope }
-        // If no machine lives long enough, the work runs on one that does not, and is interrupted with notice.
-        var strict = scope
-        strict.runSeconds = tooShort + 1
-        let lasting = self.available.offerings.indices.filter { self.available.allows($0, strict) }
-        let hasChoice = lasting.contains { offering in
-            states.allSatisfy { CoverProblem.runs($0, on: self.available.offerings[offering].template) }
-        }
-        return hasChoice ? strict : scope
+        let longest: Int64 =
+            self.available.offerings.indices.filter { offering in
+                self.available.allows(offering, scope)
+                    && states.allSatisfy { CoverProblem.runs($0, on: self.available.offerings[offering].template) }
+            }.map { self.available.lifeSeconds(of: $0) ?? .max }.max() ?? 0
+        // If no machine lives long enough, the work runs on one that does not, and is interrupted with notice. But it gets
+        // none of those that it would refuse if they were free.
+        let avoidsEnds: Bool = states.contains { $0.constraints.leastEndSeconds != .min }
+        let least: Int64 = longest >= wanted ? wanted : avoidsEnds ? longest / 2 : 0
+        scope.runSeconds = self.lifetimes.last { $0 < least }.map { $0 + 1 } ?? 0
+        return scope
     }
 
     /// Why nothing may be bought for the pod; nil if its scope has an offering that runs it, or if no offering does.

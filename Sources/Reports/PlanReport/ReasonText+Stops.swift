@@ -43,11 +43,16 @@ extension ReasonText {
         else { return nil }
         if self.waitsForNextMonth(pod) { return "raise capacity.maxUSDPerMonth, or wait for the next month" }
         guard pod.constraints.nodeSelector.isEmpty, pod.constraints.requiredNodeAffinity == nil else { return nil }
-        guard pod.constraints.avoidsSpot else {
-            return pod.constraints.leastEndSeconds == .min
+        guard self.isKeptOffSpot(pod) else {
+            return pod.constraints.leastEndSeconds == .min || pod.replica != nil
                 ? nil : "if it ends in time, annotate it with berth.dev/run-time"
         }
         return "select spot nodes with a nodeSelector" + (pod.stopCost.advice.map { ", or \($0)" } ?? "")
+    }
+
+    private func isKeptOffSpot(_ pod: PodState) -> Bool {
+        pod.constraints.avoidsSpot
+            && (pod.constraints.leastEndSeconds == .min || self.snapshot.nodes.contains(where: \.isSpot))
     }
 
     /// Whether the month's limit keeps the pod off a node that its spec selects.
@@ -64,7 +69,7 @@ extension ReasonText {
         if self.waitsForNextMonth(pod) {
             return "bought nodes take no new jobs, because the month's limit is reached (capacity.maxUSDPerMonth)"
         }
-        guard pod.constraints.avoidsSpot else {
+        guard self.isKeptOffSpot(pod) else {
             return pod.constraints.leastEndSeconds == .min
                 ? nil : "it stays off nodes that end or are drained soon, because a new node would last longer"
         }

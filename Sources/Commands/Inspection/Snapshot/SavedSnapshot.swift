@@ -18,7 +18,12 @@ struct SavedSnapshot {
         guard object.kind == Self.kind, object.apiVersion == Self.apiVersion,
             let seconds = object.value["time"]?.string.flatMap(RFC3339.seconds)
         else { return nil }
-        self.init(atSeconds: seconds, configuration: object.value["configuration"].map(JSONTree.init) ?? [:])
+        var configuration: JSONTree = object.value["configuration"].map(JSONTree.init) ?? [:]
+        // In a snapshot of an earlier release, the number alone said that too.
+        if let capacity = configuration["capacity"], capacity["lostWorkHours"] != nil, capacity["jobsResume"] == nil {
+            configuration[path: ["capacity", "jobsResume"]] = .boolean(true)
+        }
+        self.init(atSeconds: seconds, configuration: configuration)
     }
 
     /// - Parameter versions: Of the command and of the controller.

@@ -33,8 +33,10 @@ struct EndAvoidance: Sendable {
                 lives[PodDemand(pod)] = life
                 // A new machine that ends too must be worth its purchase.
                 let limit: Int64 = life >= wanted - view.wallSeconds ? wanted : view.wallSeconds + life / 2
+                // A claim of its own name may be allocated on such a node already.
+                let mayBeTied: Bool = pod.constraints.deviceClaims.contains { $0.sharedName != nil }
                 // The end of some node, so that equal pods stay equal.
-                let last: Int64? = life > 0 && !waits.takesSpot(pod.key) ? ends.last { $0 < limit } : nil
+                let last: Int64? = life > 0 && !waits.takesSpot(pod.key) && !mayBeTied ? ends.last { $0 < limit } : nil
                 wish = Wish(leastEndSeconds: last.map { $0 + 1 })
             }
             if exchange(&self.wishes[pod.key], with: wish) != wish { changed.append(pod.key) }

@@ -65,18 +65,19 @@ struct SpotAvoidance: Sendable {
         return self.anchors.symmetricDifference(before).compactMap { view.pods[$0] }
     }
 
-    /// The pods that are to take free spot capacity, because nothing else can be bought. Work that would end waits if its machines are only
-    /// sold out for now, and other work does not. Nor does an anchor whose claim is allocated, because no new node can serve it.
-    func podsWithoutChoice(_ supplies: [PodKey: Supply], among pending: [PendingPod], _ view: ClusterView) -> [PodKey] {
-        let tied: Set<PodKey> = self.anchors.intersection(
-            pending.lazy.filter { $0.reason == .claimAllocatedElsewhere }.map(\.pod))
-        let lasting: [PodKey] = self.ends.wishes.filter { $1.leastEndSeconds != nil }.map(\.key)
+    /// The pods that are to take the nodes which they avoid, because no other can be bought in time, or because their claim is
+    /// allocated there. Work that would end stays off spot if its machines are only late or sold out for now.
+    func podsWithoutChoice(
+        _ supplies: [PodKey: Supply], among pending: [PendingPod], late: Set<PodKey>, _ view: ClusterView
+    ) -> [PodKey] {
+        let tied: Set<PodKey> = Set(pending.lazy.filter { $0.reason == .claimAllocatedElsewhere }.map(\.pod))
+        let lasting: Set<PodKey> = Set(self.ends.wishes.filter { $1.leastEndSeconds != nil }.keys)
         return self.pods.union(lasting).filter { pod in
-            guard case .unavailable(let unserved)? = supplies[pod] else { return false }
+            let mayGiveIn: Bool = lasting.contains(pod) || view.pods[pod]?.state.stopCost.endsWithNode == false
+            guard case .unavailable(let unserved)? = supplies[pod] else { return mayGiveIn && late.contains(pod) }
             return switch unserved.reason {
             case .notForLackOfNodes: tied.contains(pod)
-            case .offeringsExhausted:
-                !unserved.fullPools.isEmpty || view.pods[pod]?.state.stopCost.endsWithNode == false
+            case .offeringsExhausted: !unserved.fullPools.isEmpty || mayGiveIn
             default: true
             }
         }.sorted()

@@ -55,8 +55,7 @@ struct Disruption: Sendable {
         var end: Instant
     }
 
-    /// The time for a checkpoint. It is what a spot interruption leaves.
-    static let noticeMillis: Int64 = 90_000
+    static let noticeMillis: Int64 = StopPrices.noticeSeconds * 1000
     /// The time for a team to find other GPUs, before a take-back evicts the last ready replica of its service, or
     /// passes a disruption budget.
     static let warningMillis: Int64 = 3_600_000

@@ -52,7 +52,11 @@ extension PlanningCycle {
             let victims = self.victims(
                 self.search(for: unit.subject, on: nodes, under: self.sparingGuarantees(rule, unit)))
         else { return false }
-        let gain: Int64 = ends[low] - now - Int64(victims.map(\.cost.graceSeconds).max() ?? 0)
+        let hasNotice: Bool =
+            rule.givesNotice && victims.flatMap(\.pods).contains { pods[$0].stopCost.ownCause.usesNotice }
+        let gain: Int64 =
+            ends[low] - now - Int64(victims.map(\.cost.graceSeconds).max() ?? 0)
+            - (hasNotice ? StopPrices.noticeSeconds : 0)
         let isReplica: Bool = pods[unit.pods[0]].replica != nil
         let waits: Bool =
             (!isReplica || self.areDear(victims)) && self.outweigh(victims, unit, waiting: gain, under: rule)

@@ -7,6 +7,8 @@ package struct StopPrices: Hashable, Sendable {
     /// From a stop until the work runs again. For a replica, that is its cold start.
     package var restartSeconds: Int64 = 720
 
+    /// The time for a checkpoint. It is what a spot interruption leaves.
+    package static let noticeSeconds: Int64 = 90
     /// A job that would repeat more than this is spared like one that would end.
     private static let dearSeconds: Int64 = 3600
 

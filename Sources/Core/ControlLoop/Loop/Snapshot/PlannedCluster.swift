@@ -84,7 +84,8 @@ struct PlannedCluster {
         guard let wish = self.spotAvoidance.ends.wishes[pod.key] else { return }
         pod.replica?.isOnly = true
         if !self.view.isPaused, self.decided.boughtNodes[pod.key] == nil, let seconds = wish.leastEndSeconds {
-            pod.constraints.leastEndSeconds = seconds
+            // It takes such a node before it stops other work.
+            (pod.constraints.leastEndSeconds, pod.mayPreempt) = (seconds, false)
         }
     }
 

@@ -22,7 +22,8 @@ extension ControlLoop {
         let coming: [PodKey] = Array(capacity.newNodes.keys) + capacity.startingNodes.keys
         for pod in coming { supplies[pod] = .coming }
         self.spreadWaits.note(capacity.tokens, view)
-        let onSpot: [PodKey] = self.spotAvoidance.podsWithoutChoice(supplies, among: plan.pending, view)
+        let onSpot: [PodKey] = self.spotAvoidance.podsWithoutChoice(
+            supplies, among: plan.pending, late: self.purchaseWaits.podsDoneWaiting, view)
         self.purchaseWaits.allowSpot(to: onSpot)
         self.purchaseWaits.raisePrices(to: prices)
         let preemptors: [PodKey] = self.purchaseWaits.note(supplies, deferred: plan.deferredPreemptors, view)

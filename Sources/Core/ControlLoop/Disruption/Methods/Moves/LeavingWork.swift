@@ -188,13 +188,19 @@ struct LeavingWork {
     func evictionsForPreempting(
         among stuck: Set<PodKey>, _ plan: Plan, _ snapshot: ClusterSnapshot, _ view: ClusterView
     ) throws(RefusedPlan) -> [Proposal] {
-        guard view.configuration.planner.preempts, plan.preemptions.isEmpty else { return [] }
+        // One at a time in the whole cluster, because nothing holds the victims' node until the successor exists.
+        guard view.configuration.planner.preempts, plan.preemptions.isEmpty,
+            !view.vacatedNodes.flatMap({ view.workPods(on: $0.name) }).contains(where: {
+                $0.replica != nil && view.isLeaving($0)
+            })
+        else { return [] }
         let replicas: [Unit] = self.units.filter { unit in
             guard unit.purpose == .drain, stuck.isSuperset(of: unit.leaving),
                 let service = unit.pods[0].replica?.service
             else { return false }
-            // The successor of the last one must have its node first.
-            return unit.pods.allSatisfy { $0.succession == .placedByBerth && $0.mayPreempt }
+            // The service keeps other replicas, and all have their nodes.
+            return view.cluster.pods(of: service).count > unit.pods.count
+                && unit.pods.allSatisfy { $0.succession == .placedByBerth && $0.mayPreempt }
                 && view.cluster.pods(of: service).allSatisfy { $0.state.node != nil && !view.isLeaving($0) }
         }
         guard !replicas.isEmpty else { return [] }
