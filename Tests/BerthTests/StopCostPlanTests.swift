@@ -59,8 +59,8 @@ struct StopCostPlanTests {
     }
 
     @Test(
-        "unsaved work takes the free node that lasts longest, and spot last",
-        arguments: [["a", "b", "c", "d"], ["a", "b", "c"], ["a", "b"]])
+        "unsaved work takes the free node that lasts longest, and spot counts as four hours",
+        arguments: [["a", "b", "c", "d"], ["a", "b", "c"], ["b", "a"]])
     func doomedNodes(names: [String]) {
         let claims = [("b", "1h"), ("c", "9h")].map { node, life in
             "{apiVersion: karpenter.sh/v1, kind: NodeClaim, metadata: {name: \(node), creationTimestamp: '2026-11-23T20:00:00Z'}, "
@@ -104,6 +104,22 @@ struct StopCostPlanTests {
         ])
         #expect(response.standardOutput.contains("capacity.jobsResume is set"), "\(response.standardOutput)")
         #expect(!response.standardError.contains("jobsResume"))
+    }
+
+    @Test("of equal victims, an unsaved preemptor takes the one off spot", arguments: ["a", "b"])
+    func lastingVictim(spot: String) {
+        let running = ["a", "b"].flatMap { (name: String) -> [String] in
+            [
+                "{apiVersion: v1, kind: Node, metadata: {name: \(name), labels: {karpenter.sh/capacity-type: \(name == spot ? "spot" : "on-demand")}}, "
+                    + "status: {allocatable: {cpu: 96, memory: 1Ti, pods: 110, nvidia.com/gpu: 8}}}",
+                SmallPlan.pod("on-\(name)", on: name, gpus: 8, owner: "Job/\(name)"),
+            ]
+        }
+        let objects = running + [SmallPlan.pod("urgent", on: nil, gpus: 8, spec: "priority: 9,")]
+        let text = PlanRun(request: .init()).respond(to: [
+            Manifest.file(objects.joined(separator: "\n---\n"), name: "a.yaml")
+        ]).standardOutput
+        #expect(text.contains("evicts default/on-\(spot == "a" ? "b" : "a")"), "\(text)")
     }
 
     @Test("a job that has just begun is a cheaper victim than one that saves once a day")

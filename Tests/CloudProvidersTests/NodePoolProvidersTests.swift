@@ -96,14 +96,15 @@ struct NodePoolProvidersTests {
         "a pool that buys single machines needs a limit",
         arguments: [
             ("", "", false), (", maxNodes: 4", "", true), (", limits: {nvidia.com/gpu: 8}", "", true),
-            (", maxUSDPerHour: 9", "", true), ("", "capacity: {maxUSDPerMonth: 900}", true),
+            (", maxUSDPerHour: 9", "", true), (", limits: {amd.com/gpu: 8}", "", false),
+            ("", "capacity: {maxUSDPerMonth: 900}", true),
         ])
     func limit(ofPool: String, ofAll: String, isAccepted: Bool) {
         let text = """
             apiVersion: berth.dev/v1alpha1
             kind: BerthConfiguration
             pools:
-            - {name: p, instanceTypes: [t], zones: [a], provider: {nodeClaims: {nodeClass: {group: g, kind: K, name: c}}}\(ofPool)}
+            - {name: p, instanceTypes: [p4d.24xlarge], zones: [a], provider: {nodeClaims: {nodeClass: {group: g, kind: K, name: c}}}\(ofPool)}
             - {name: shown, instanceTypes: [t], zones: [a]}
             - {name: group, instanceTypes: [t], zones: [a], provider: {clusterAPI: {namespace: ns, groups: [{name: g}]}}}
             \(ofAll)

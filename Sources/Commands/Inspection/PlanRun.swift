@@ -208,7 +208,7 @@ package struct PlanRun: Sendable {
     static func settings(_ file: InputFile?, findings: inout [Finding]) -> BerthConfiguration? {
         guard let file else {
             var configuration = BerthConfiguration()
-            configuration.findsPools = true
+            (configuration.findsPools, configuration.isUnwritten) = (true, true)
             return configuration
         }
         let read = BerthConfiguration.read(file.bytes, file: file.name)
@@ -260,9 +260,10 @@ package struct PlanRun: Sendable {
                 stranded: Self.strandedPods(objects, cluster.snapshot), moved: Self.movedPods(objects),
                 leaving: Self.podsWithOwnGrace(objects),
                 foreign: snapshot.foreignPods(among: objects, settings),
-                // The controller does not know the pools that a plan finds, so it buys nothing in place of spot.
+                // Without settings, the controller has no pools, so it buys nothing in place of spot.
                 purchaseWaits: PurchaseWaits(
-                    allowingSpotTo: found.isEmpty ? [] : snapshot.pods.filter { $0.node == nil }.map(\.key)))
+                    allowingSpotTo: found.isEmpty || !settings.isUnwritten
+                        ? [] : snapshot.pods.filter { $0.node == nil }.map(\.key)))
             func plan(_ snapshot: ClusterSnapshot) throws(RefusedPlan) -> PublishedPlan {
                 try self.oneTick(snapshot, pools, claims, settings, facts)
             }

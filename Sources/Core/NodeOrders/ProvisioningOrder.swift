@@ -39,6 +39,9 @@ public struct ProvisioningOrder: Hashable, Sendable {
     /// How long the launch may take.
     public var waitSeconds: Int64
 
+    /// How long a promise lasts after it was made, or after the last node came. Nil if there is no other zone to try.
+    package var promiseSeconds: Int64?
+
     public init(count: Int, minCount: Int, waitSeconds: Int64) {
         self.count = count
         self.minCount = minCount
@@ -71,11 +74,15 @@ public struct ProvisioningOrder: Hashable, Sendable {
     ///   - nodeCount: The number of the launch's nodes that have registered.
     ///   - waitedSeconds: The time since this process first handled the launch, or since the autoscaler answered a request
     ///     before this one.
-    public func next(_ state: State, nodeCount: Int, waitedSeconds: Int64) -> Step {
+    ///   - quietSeconds: The time since the autoscaler's answer, or since the last node came.
+    public func next(_ state: State, nodeCount: Int, waitedSeconds: Int64, quietSeconds: Int64 = 0) -> Step {
         if nodeCount >= self.count { return .complete }
         switch state {
         case .refused(let why): return .end(.refused(why))
         case .ignored: return waitedSeconds > Self.acceptanceSeconds ? .end(.ignored) : .wait
+        // The autoscaler does not take its promise back if the cloud refuses the machines.
+        case .promised where quietSeconds > self.promiseSeconds ?? .max:
+            return .end(.late(waitedSeconds: waitedSeconds))
         case .promised, .waiting:
             return waitedSeconds > self.waitSeconds ? .end(.late(waitedSeconds: waitedSeconds)) : .wait
         }

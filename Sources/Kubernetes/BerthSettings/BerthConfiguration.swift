@@ -29,6 +29,8 @@ public struct BerthConfiguration: Hashable, Sendable {
     public var preemption = Preemption.enabled
     public var nominations = Nominations.released
     package var queue = QueuePolicy.standard
+    /// Whether a plan has no settings, and only advises on the pools that it finds.
+    package var isUnwritten: Bool = false
     /// Whether Berth may suspend Jobs. Not a setting: the controller clears it if it lacks the right.
     package var maySuspendJobs: Bool = true
     /// Whether a take-back may delete pods, and so pass their disruption budgets. Not a setting either.
@@ -119,7 +121,12 @@ extension BerthConfiguration {
 
     /// Whether the settings limit the pool's purchases. A discovered pool has the limits of its source.
     package func limitsPurchases(of pool: PoolSettings) -> Bool {
-        pool.statesMaxNodes || !pool.limits.isEmpty
+        // A limit on an accelerator that the machines lack limits nothing.
+        let devices: Set<ResourceName?> = Set(pool.instanceTypes.map { pool.machine($0)?.deviceResource })
+        let hasLimit: Bool = pool.limits.keys.contains {
+            !$0.isAccelerator || devices.contains($0) || devices.contains(nil)
+        }
+        return pool.statesMaxNodes || hasLimit
             || pool.maxPerHourMicroUSD ?? self.capacity.maxPerHourMicroUSD ?? self.capacity.maxPerMonthMicroUSD != nil
     }
 

@@ -52,7 +52,7 @@ extension PlanReport {
                     lines.append("      a service's last ready replica may first get an hour's warning")
                 }
             }
-            if case let cost = self.reasons.stopCost(of: preemption.victims), !cost.isEmpty {
+            if case let cost = self.reasons.stopCost(of: preemption.victims, byBerth: true), !cost.isEmpty {
                 lines.append("      " + cost.trimmingPrefix("; "))
             }
             if preemption.disruptions.isEmpty { lines.append("      waits for terminating pods") }

@@ -79,7 +79,8 @@ extension ReasonText {
                 "; the API server does not evict pods with two disruption budgets (\(self.list(budgets)))"
             case nil: ""
             }
-        return budget + self.stopCost(of: stopped)
+        let isPreemption: Bool = if case .preempt = fix { true } else { false }
+        return budget + self.stopCost(of: stopped, byBerth: isPreemption)
     }
 
     /// The fix as an instruction.

@@ -4,15 +4,24 @@ import SchedulingModel
 extension ReasonText {
     func pods(_ keys: [PodKey]) -> [PodState] { keys.compactMap(self.snapshot.podIndex).map { self.snapshot.pods[$0] } }
 
-    /// The most expensive kind of stop, if these pods and no others stop.
-    func stopKind(of keys: [PodKey]) -> StopCost.Kind { StopCost.cause(ofGang: self.pods(keys)).kind }
+    /// The most expensive kind of stop, if Berth preempts these pods and no others.
+    func stopKind(of keys: [PodKey]) -> StopCost.Kind {
+        let pods: [PodState] = self.pods(keys)
+        let evicted: [PodState] = pods.filter { !$0.isSuspendedForPreemptor }
+        return pods.reduce(evicted.isEmpty ? .serves : StopCost.cause(ofGang: evicted).kind) {
+            max($0, $1.stopCost.ownCause.kind)
+        }
+    }
 
     /// A suffix that says what is lost if these pods stop together. Empty if they all serve or resume. It leaves out
     /// the pods that the audience does not see.
-    func stopCost(of keys: [PodKey]) -> String {
+    ///
+    /// - Parameter byBerth: Whether Berth stops them, and so may suspend their Jobs.
+    func stopCost(of keys: [PodKey], byBerth: Bool) -> String {
         let pods = self.pods(keys.compactMap(self.audience.visible)).filter { !$0.isTerminating }
         func names(_ pods: [PodState]) -> String { AmountText.list(NameFolding.fold(pods.map(\.key.description))) }
-        let jobs = JobLosses(leaving: []).endedJobs(byEvicting: pods)
+        let evicted: [PodState] = pods.filter { !byBerth || !$0.isSuspendedForPreemptor }
+        let jobs = JobLosses(leaving: []).endedJobs(byEvicting: evicted)
         guard jobs.isEmpty else {
             return "; Job \(AmountText.list(jobs)) will fail, because it has too few retries left"
         }
@@ -24,7 +33,7 @@ extension ReasonText {
         case .some: return "; that ends the work of \(names(ending))"
         case nil: break
         }
-        if let job = pods.first(where: { $0.stopCost.sharedCause == .noRetries })?.jobRetries?.job {
+        if let job = evicted.first(where: { $0.stopCost.sharedCause == .noRetries })?.jobRetries?.job {
             return "; Job \(job) will fail if its other pods stop too"
         }
         let (repeating, local) = (

@@ -77,6 +77,9 @@ extension AlignedColumns {
         }
         self.add("stop", cost.kind.text)
         self.add("because", cost.causeText)
+        if cost.cause == .noRetries, cost.suspension == .ofGang {
+            self.add("but", "a preemption or a take-back suspends its Job, which uses no retry")
+        }
         if let price { self.add("price", price) }
         if let advice = cost.advice { self.add("change", advice) }
         if cost.cause == cost.ownCause, [.noController, .noRetries].contains(cost.cause) {

@@ -302,6 +302,26 @@ struct ProvisioningRequestTests {
         await #expect(throws: NodePoolError(.invalid)) { try await provider.grow(self.request("second", 2)) }
     }
 
+    @Test("a promise without nodes ends after the boot time, if there is another zone", arguments: [false, true])
+    func brokenPromise(hasOtherZone: Bool) async throws {
+        let world = RecordedWorld()
+        var pool = self.pool()
+        pool.zones = [pool.zones[0]] + (hasOtherZone ? ["elsewhere"] : [])
+        let provider = await world.provider(of: pool)
+        await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request("t", 2)) }
+        var path = RecordedWorld.requests
+        (path.namespace, path.name) = ("default", "t")
+        let condition: JSONTree = [
+            "type": "Provisioned", "status": "True", "reason": "CapacityIsProvisioned",
+            "lastTransitionTime": .string(UTCCalendar.text(secondsSince1970: world.now)),
+        ]
+        try await world.client.patch(path.subresource("status"), .merge, ["status": ["conditions": [condition]]])
+        world.pass(seconds: 301)
+        await #expect(throws: NodePoolError(hasOtherZone ? .noCapacity : .inProgress)) {
+            try await provider.grow(self.request("t", 2))
+        }
+    }
+
     @Test("the launch waits in GKE's queue, and only uses nodes of its own request")
     func queued() async throws {
         let world = RecordedWorld()

@@ -11,12 +11,14 @@ struct AutoscaledNode {
     var isProtected: Bool
     /// Whether the node is being deleted, or cluster-autoscaler has tainted it for deletion.
     let isLeaving: Bool
+    let creationSeconds: Int64?
 
     var id: MachineID { self.providerID.flatMap(MachineID.init(providerID:)) ?? MachineID(self.name) }
 
     init(_ object: ManifestObject) {
         let (metadata, spec) = (object.value["metadata"], object.value["spec"])
         self.name = object.key.name
+        self.creationSeconds = metadata?["creationTimestamp"]?.string.flatMap(RFC3339.seconds)
         self.providerID = spec?["providerID"]?.string
         var labels: [String: String] = [:]
         if let found = metadata?["labels"], found.isObject {

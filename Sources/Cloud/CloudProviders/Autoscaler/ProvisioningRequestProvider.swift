@@ -109,8 +109,11 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
         let launch = await self.memory.launch(request.clientToken, now: self.now())
         var own = try await self.objects.nodes(with: [LaunchLabels.launch: request.clientToken])
         if let refusal = launch.refusal { return try await self.end(request, own, because: refusal) }
-        let rules = ProvisioningOrder(
+        var rules = ProvisioningOrder(
             count: request.count, minCount: request.minCount, waitSeconds: self.setting.waitSeconds)
+        if self.setting.provisioningClass == .atomic, self.pool.zones.count > 1 {
+            rules.promiseSeconds = max(60, self.pool.bootSeconds)
+        }
         let step: ProvisioningOrder.Step
         if let order = try await self.objects.request(request.clientToken) {
             guard order.count == request.count else {
@@ -127,7 +130,11 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
                 await self.memory.restartWait(of: request.clientToken, now: since)
             }
             own += try await self.claimNew(request, order, own.count, waitedSeconds: self.now() - since)
-            step = rules.next(order.state, nodeCount: own.count, waitedSeconds: self.now() - since)
+            let progress: Int64 = own.compactMap(\.creationSeconds).reduce(
+                max(since, order.answerSeconds ?? since), max)
+            step = rules.next(
+                order.state, nodeCount: own.count, waitedSeconds: self.now() - since,
+                quietSeconds: self.now() - progress)
         } else {
             step = rules.withoutRequest(nodeCount: own.count, wasCreated: !launch.created.isEmpty)
         }

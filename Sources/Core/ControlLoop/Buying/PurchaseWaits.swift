@@ -17,6 +17,8 @@ package struct PurchaseWaits: Sendable {
         /// When a survey last found a node for the pod.
         var lastComing: Instant?
         var takesSpot: Bool = false
+        /// Whether it does so because nothing else is for sale.
+        var lacksChoice: Bool = false
         /// See `EmptyMachines`.
         var ownPrice: Int64 = 0
     }
@@ -66,10 +68,15 @@ package struct PurchaseWaits: Sendable {
 
     func takesSpot(_ pod: PodKey) -> Bool { self.entries[pod]?.takesSpot ?? false }
 
+    func lacksChoice(_ pod: PodKey) -> Bool { self.entries[pod]?.lacksChoice ?? false }
+
     func ownPrice(of pod: PodKey) -> Int64 { self.entries[pod]?.ownPrice ?? 0 }
 
     mutating func allowSpot(to pods: [PodKey]) {
-        for pod in pods { self.entries[pod, default: Entry()].takesSpot = true }
+        for pod in pods {
+            self.entries[pod, default: Entry()].takesSpot = true
+            self.entries[pod]?.lacksChoice = true
+        }
     }
 
     mutating func raisePrices(to prices: [PodKey: Int64]) {

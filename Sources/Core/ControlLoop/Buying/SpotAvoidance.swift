@@ -41,7 +41,7 @@ struct SpotAvoidance: Sendable {
                 let isForeign: Bool = view.configuration.isForeign(member)
                 let avoids = (isAtRisk || self.anchors.contains(key)) && !isForeign && !waits.takesSpot(key)
                 if avoids ? self.pods.insert(key).inserted : self.pods.remove(key) != nil { flipped.append(key) }
-                if isAtRisk, waits.takesSpot(key), member.state.stopCost.kind == .repeats,
+                if isAtRisk, waits.lacksChoice(key), member.state.stopCost.kind == .repeats,
                     self.excused.insert(key).inserted
                 {
                     flipped.append(key)

@@ -25,9 +25,10 @@ struct NodeEnds: Sendable {
 
     var hasSpot: Bool { self.steady.count < self.steady.capacity }
 
-    /// The nodes that end before this time, from the latest, in sets that double.
-    func widening(endingBefore seconds: Int64) -> [[Int]] {
-        var (rest, sets): (ArraySlice<Int>, [[Int]]) = (self.nodes(endingBefore: seconds)[...], [])
+    /// The nodes that end in this time, from the latest, in sets that double.
+    func widening(endingIn seconds: Range<Int64>) -> [[Int]] {
+        var rest: ArraySlice<Int> = self.ends.filter { seconds.contains($0.seconds) }.map(\.node)[...]
+        var sets: [[Int]] = []
         while !rest.isEmpty {
             sets.append(rest.suffix(1 << min(sets.count, 30)))
             rest.removeLast(sets[sets.count - 1].count)
@@ -67,7 +68,7 @@ extension SolverState {
     /// The nodes that these pods try first: the healthy ones that last as long as the pods want, and for unsaved work no spot.
     ///
     /// - Returns: Nil if no node is left out for that.
-    func lastingNodes(for pods: some Collection<Int>) -> NodeBitset? {
+    package func lastingNodes(for pods: some Collection<Int>) -> NodeBitset? {
         let avoidsSpot: Bool = pods.contains { self.snapshot.pods[$0].outlastsSpot } && self.cluster.nodeEnds.hasSpot
         let ending: [Int] =
             self.cluster.nodeEnds.isEmpty || self.nowSeconds <= 0
@@ -79,16 +80,25 @@ extension SolverState {
         return nodes
     }
 
-    /// What unsaved work tries after `lastingNodes`: ever more of the nodes that end, from the latest. Spot comes after all.
+    /// What unsaved work tries after `lastingNodes`: ever more of the nodes that end, from the latest. Spot may last, so it
+    /// comes before a node that ends within the stated run time, or else within four hours.
     func longerLastingNodes(for pods: some Collection<Int>, than lasting: NodeBitset) -> [NodeBitset] {
-        let states: [PodState] = pods.map { self.snapshot.pods[$0] }
-        guard !self.cluster.nodeEnds.isEmpty, self.nowSeconds > 0, let end = self.wantedEnd(of: pods),
+        let (ends, states): (NodeEnds, [PodState]) = (self.cluster.nodeEnds, pods.map { self.snapshot.pods[$0] })
+        guard !ends.isEmpty, self.nowSeconds > 0, let end = self.wantedEnd(of: pods),
             states.contains(where: { $0.isUnsaved || $0.replica?.isOnly == true })
         else { return [] }
-        let avoidsSpot: Bool = states.contains(where: \.outlastsSpot)
+        let isStated: Bool = states.contains { $0.runTime.expectedEnd(atSeconds: self.nowSeconds) != nil }
+        let soon: Int64 = isStated ? end : min(end, self.nowSeconds + PodState.spotSeconds)
+        let doomed: Set<Int> = Set(ends.nodes(endingBefore: soon))
+        let steps: [[Int]] =
+            states.contains(where: \.outlastsSpot) && ends.hasSpot
+            ? ends.widening(endingIn: soon..<end).map { $0.filter(ends.steady.contains) }
+                + [(0..<self.nodeCount).filter { !ends.steady.contains($0) && !doomed.contains($0) }]
+                + ends.widening(endingIn: .min..<soon)
+            : ends.widening(endingIn: .min..<end)
         var nodes: NodeBitset = lasting
-        return self.cluster.nodeEnds.widening(endingBefore: end).map { more in
-            for node in more where !avoidsSpot || self.cluster.nodeEnds.steady.contains(node) { nodes.insert(node) }
+        return steps.filter { !$0.isEmpty }.map { more in
+            for node in more { nodes.insert(node) }
             return nodes
         }
     }

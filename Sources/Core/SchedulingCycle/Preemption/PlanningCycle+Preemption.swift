@@ -117,8 +117,27 @@ extension PlanningCycle {
             self.preemption.deferredPods += pods
             return false
         }
-        self.preempt(victims, for: unit, on: nodes)
+        let lasting = search.flatMap { self.victimsOnLastingNodes(insteadOf: victims, $0, for: pods) }
+        self.preempt(lasting?.victims ?? victims, for: unit, on: lasting?.nodes ?? nodes)
         return true
+    }
+
+    /// Victims that are no dearer, on the nodes that the pods would prefer if they were free. Nil if there are none.
+    private mutating func victimsOnLastingNodes(
+        insteadOf victims: [VictimUnit], _ search: PreemptionSearch, for pods: [Int]
+    ) -> (victims: [VictimUnit], nodes: NodeBitset)? {
+        guard var nodes = self.state.lastingNodes(for: pods),
+            !victims.flatMap(\.pods).compactMap(self.state.node(of:)).allSatisfy(nodes.contains)
+        else { return nil }
+        if let allowed = search.nodes { nodes.formIntersection(allowed) }
+        var narrower: PreemptionSearch = search
+        narrower.nodes = nodes
+        guard !nodes.isEmpty, let others = self.run(narrower).victims else { return nil }
+        let (new, old): (DisruptionCost, DisruptionCost) = (search.victims.cost(others), search.victims.cost(victims))
+        return (new.highestPriority, new.endedJobs + new.endedPods, new.price) <= (
+            old.highestPriority, old.endedJobs + old.endedPods, old.price
+        )
+            ? (others, nodes) : nil
     }
 
     /// False if kube-scheduler evicts for the unit. It knows neither guarantees nor pools.

@@ -138,7 +138,9 @@ extension ExcessLedger {
         let staying: Set<PodGroupKey> = Set(
             holders.lazy.filter { !victims.contains($0.key) }.compactMap(gangs.gang(of:)))
         let units: [[PodState]] = Dictionary(grouping: leaving, by: gangs.gang(of:)).flatMap { gang, pods in
-            let isSuspended: Bool = purpose == .takeBack && pods.contains(where: \.isSuspendedToStop)
+            let isSuspended: Bool = pods.contains {
+                purpose == .takeBack ? $0.isSuspendedToStop : $0.isSuspendedForPreemptor
+            }
             let goesWhole: Bool =
                 gang.map { !staying.contains($0) && (isSuspended || gangs.groups[$0]?.isEvictedSingly != true) }
                 ?? false

@@ -191,7 +191,9 @@ extension IncrementalImporter {
                 let stopsWhole: Bool =
                     isRigid && membership != nil && resolution.groups[0].minMember >= self.jobSize(of: pod, in: gang)
                 cost.suspension =
-                    !stopsWhole ? .ofLoosePods : resolution.groups[0].isEvictedSingly ? .ofShards : .ofGang
+                    !stopsWhole
+                    ? .ofLoosePods
+                    : resolution.groups[0].isEvictedSingly && cost.checkpointSeconds == nil ? .ofShards : .ofGang
             }
             // Berth may not have placed a launcher, or the member may have been added later.
             if borrows, !state.usesDevices || state.node != nil, cost.startTerms != .brief {

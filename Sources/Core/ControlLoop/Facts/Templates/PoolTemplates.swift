@@ -153,7 +153,8 @@ struct PoolTemplates: Sendable {
     /// the label is missing or names an unknown pool.
     func offering(of node: NodeState) -> NodeOffering? {
         let own = self.pools.filter { $0.name == node.labels[NodePool.label] }
-        return (own.isEmpty ? self.pools : own).lazy.compactMap { pool in
+        let likely: [NodePool] = own.isEmpty ? self.pools.filter { $0.mayOwn(node) } + self.pools : own
+        return likely.lazy.compactMap { pool in
             node.kind(in: pool.name).flatMap { kind in pool.offerings.first { $0.describes(node, of: kind) } }
         }.first
     }
@@ -341,4 +342,9 @@ extension NodeState {
         "serial", "reservation",
         "berth.dev/",
     ]
+}
+
+extension NodePool {
+    /// False for a node of another node group, which may have the same machine type.
+    func mayOwn(_ node: NodeState) -> Bool { self.groupLabels.allSatisfy { node.labels[$0.key] == $0.value } }
 }

@@ -27,6 +27,7 @@ struct EarlyNodes {
             } else if node.creationSeconds > 0, !node.isConsolidatedByKarpenter,
                 since.values.contains(where: { node.creationSeconds >= $0 - Self.skewSeconds }),
                 let offering = view.templates.offering(of: node)?.id,
+                view.templates.pool(named: offering.pool)?.mayOwn(node) == true,
                 node.creationSeconds >= (since[offering] ?? .max) - Self.skewSeconds
             {
                 self.alike[offering, default: []].append(node)
