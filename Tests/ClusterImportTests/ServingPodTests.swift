@@ -30,7 +30,10 @@ struct ServingPodTests {
             """
         let node = try #require(ManifestReader.read(text, file: "node.yaml").objects.first).trimmed()
         #expect(node.value["status"]?["images"].map { Array($0.elements).count } == 1)
-        #expect(ClusterImporter().importCluster([node]).snapshot.nodes.first?.largeImages == [ImageID("large")])
+        #expect(
+            ClusterImporter().importCluster([node]).snapshot.nodes.first?.largeImages == [
+                PulledImage("large", bytes: 9_000_000_000)
+            ])
     }
 
     @Test(

@@ -24,6 +24,7 @@ struct SnapshotChangesTests {
         "controllerName": { $0.controllerName = "c" },
         "image": { $0.image = ImageID("i") },
         "boxedReplica": { $0.replica = Replica(service: ServiceKey(namespace: "ml", name: "s"), isReady: true) },
+        "usesHostNetwork": { $0.usesHostNetwork.toggle() },
         "isControlledByPod": { $0.isControlledByPod.toggle() },
         "boxedStall": { $0.stall = Stall(.starting, sinceSeconds: 1) },
         "isProtected": { $0.isProtected.toggle() },
@@ -59,7 +60,7 @@ struct SnapshotChangesTests {
         "providerID": { $0.providerID = "aws:///i-1" },
         "isSpot": { $0.isSpot = true },
         "isBeyondMonthlyLimit": { $0.isBeyondMonthlyLimit = true },
-        "largeImages": { $0.largeImages = [ImageID("i")] },
+        "largeImages": { $0.largeImages = [PulledImage("i", bytes: 1)] },
         "endSeconds": { $0.endSeconds = 1 },
         "numa": {
             let devices = NUMALayout.Devices(.nvidiaGPU, capacity: [4], allocatable: [4], available: [4])

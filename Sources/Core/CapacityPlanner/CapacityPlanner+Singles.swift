@@ -49,7 +49,9 @@ extension CapacityPlanner {
         let bound = try self.buySingles(singles, followingPreferences: true, &available, &trial, &refusals)
         guard trial.placedCount(of: singles) < singles.count,
             available.offerings.indices.contains(where: available.isFull),
-            singles.contains(where: { trial.original.pods[$0].statesPlacement })
+            singles.contains(where: {
+                trial.original.pods[$0].statesPlacement || trial.original.pods[$0].replica != nil
+            })
         else { return bound }
         let plainBound = try self.buySingles(
             singles, followingPreferences: false, &plain.available, &plain.trial, &plain.refusals)
@@ -67,6 +69,14 @@ extension CapacityPlanner {
         guard !first.isEmpty else { return 0 }
         let whole = self.choice(for: first, in: trial.original, available, &refusals)
         try self.buyByDomain(first, followingPreferences: followingPreferences, &available, &trial)
+        if followingPreferences, case let waiting = first.filter(trial.isPending),
+            waiting.count(where: { trial.original.pods[$0].replica != nil }) > 1
+        {
+            var ignored: UnservedReasons = UnservedReasons()
+            let cheapest: Choice =
+                waiting == first ? whole : self.choice(for: waiting, in: trial.original, available, &ignored)
+            try self.buySecondMachines(insteadOf: cheapest, for: waiting, &available, &trial)
+        }
         for priority in available.priorities {
             // Pools of lower priority may still fit the pods, so with several priorities a failure in this round is not
             // reported.

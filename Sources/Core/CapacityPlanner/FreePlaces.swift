@@ -10,11 +10,13 @@ struct FreePlaces {
         var all: [PodKey: NodeName] = [:]
         /// The price of the nodes of `all` that would otherwise be given up, in millionths of a dollar per hour.
         var keptPrice: Double = 0
+        /// Whether some of these nodes have another GPU model than the offering.
+        var mixesModels: Bool = false
     }
 
     /// The members that fit on some node, whatever their gang requires.
     private(set) var anywhere: [PodKey: NodeName] = [:]
-    private var byOffering: [Int: Places] = [:]
+    private var byOffering: [Int: [Places]] = [:]
 
     /// No member has a place.
     init() {}
@@ -30,29 +32,44 @@ struct FreePlaces {
         guard !self.anywhere.isEmpty else { return }
         let workers: [PodKey] = gang.pods.map { snapshot.pods[$0] }.filter(\.usesDevices).map(\.key)
         let others: [PodKey] = gang.pods.map { snapshot.pods[$0] }.filter { !$0.usesDevices }.map(\.key)
-        var known: [[TopologyDomain]: Places] = [:]
+        var known: [Setting: [Places]] = [:]
         for (index, node) in offerings.map(\.template).enumerated() {
             let (ofAll, ofWorkers) = (gang.requiredAxes.map(node.domain), gang.allAxes.map(node.domain))
             let near: [TopologyDomain] = ofWorkers + [node.domain(on: .label("topology.kubernetes.io/zone"))]
-            if known[near] == nil {
+            func places(on isSuitable: ((NodeState) -> Bool)?) -> Places {
                 var places: Places = Places()
                 if node.knowsDomains(on: gang.allAxes) {
-                    places.near = Set(capacity.places(of: workers, in: [near]).keys)
-                    places.all = capacity.places(of: workers, in: [near, ofWorkers])
+                    places.near = Set(capacity.places(of: workers, in: [near], on: isSuitable).keys)
+                    places.all = capacity.places(of: workers, in: [near, ofWorkers], on: isSuitable)
                 }
                 if node.knowsDomains(on: gang.requiredAxes) {
                     places.all.merge(capacity.places(of: others, in: [near, ofAll])) { $1 }
                 }
                 places.keptPrice = Set(places.all.values).reduce(0) { $0 + Double(emptyPrices[$1] ?? 0) }
-                known[near] = places
+                return places
             }
-            self.byOffering[index] = known[near]
+            let (anyModel, ownModel) = (Setting(near: near), Setting(near: near, product: node.gpuProduct ?? ""))
+            if known[anyModel] == nil { known[anyModel] = [places(on: nil)] }
+            if known[ownModel] == nil, var any = known[anyModel]?.first {
+                any.mixesModels = workers.compactMap { any.all[$0].flatMap(snapshot.nodeIndex) }.contains {
+                    snapshot.nodes[$0].hasOtherModel(than: node)
+                }
+                known[ownModel] = any.mixesModels ? [places { !$0.hasOtherModel(than: node) }, any] : [any]
+            }
+            self.byOffering[index] = known[ownModel]
         }
     }
 
-    var hasWorkers: Bool { self.byOffering.values.contains { !$0.near.isEmpty } }
+    /// Offerings with the same setting have the same places.
+    private struct Setting: Hashable {
+        let near: [TopologyDomain]
+        var product: String?
+    }
 
-    subscript(offering: Int) -> Places { self.byOffering[offering] ?? Places() }
+    var hasWorkers: Bool { self.byOffering.values.joined().contains { !$0.near.isEmpty } }
+
+    /// The places on nodes of the offering's GPU model. If other models have more, those follow.
+    subscript(offering: Int) -> [Places] { self.byOffering[offering] ?? [Places()] }
 }
 
 extension NodeState {

@@ -12,6 +12,7 @@ struct GangLaunches {
         fileprivate let costOfZone: Double
         /// Whether members of an elastic gang are left out.
         fileprivate let isPart: Bool
+        fileprivate let mixesModels: Bool
 
         /// The launch that decides the price.
         var launch: Launch { self.launches[self.launches.count - 1] }
@@ -22,10 +23,11 @@ struct GangLaunches {
     /// 1. The zone already has members of the gang.
     /// 2. All members of an elastic gang fit.
     /// 3. The members' preferred node affinity weighs more.
-    /// 4. The pool has a higher priority.
-    /// 5. What is missing in the zone costs less, together with the empty bought nodes that the gang would keep.
-    /// 6. The expected cost is lower.
-    /// 7. The offering comes first in the order of the pools.
+    /// 4. The free nodes that the gang would use have the same GPU model.
+    /// 5. The pool has a higher priority.
+    /// 6. What is missing in the zone costs less, together with the empty bought nodes that the gang would keep.
+    /// 7. The expected cost is lower.
+    /// 8. The offering comes first in the order of the pools.
     ///
     /// If the gang's deadline calls for spot or for on-demand nodes, the other capacity type is left out or comes last.
     private(set) var candidates: [Candidate] = []
@@ -61,8 +63,8 @@ struct GangLaunches {
             costs: available.offerings.map { Double($0.pricePerHourMicroUSD) },
             pools: (available.poolByOffering, available.headroom))
         let nodeCounts = NodeCounts(gang, shapes, in: snapshot)
-        for offering in available.offerings.indices where available.allows(offering, available.scope) {
-            let places: FreePlaces.Places = free[offering]
+        let allowed: [Int] = available.offerings.indices.filter { available.allows($0, available.scope) }
+        for (offering, places) in allowed.flatMap({ offering in free[offering].map { (offering, $0) } }) {
             var (missing, missingNear): ([Int], [Int]) = (problem.demand, problem.demand)
             for (index, shape) in shapes.enumerated() where !places.all.isEmpty {
                 missing[index] -= shape.pods.count { places.all[snapshot.pods[$0].key] != nil }
@@ -120,7 +122,7 @@ struct GangLaunches {
             Candidate(
                 launches: launches + [self.launch(of: offering, count: count)], freePlaces: free.all, cost: kept + cost,
                 costOfZone: kept + paid + self.cost(of: offering, count: count + farCount),
-                isPart: counts.count < counts.wanted))
+                isPart: counts.count < counts.wanted, mixesModels: free.mixesModels))
     }
 
     /// A free machine counts as a millionth of a dollar, so that fewer are preferred.
@@ -167,7 +169,7 @@ struct GangLaunches {
 
     /// Candidates that differ only in their machines.
     private struct Rivals: Hashable {
-        /// Rules 1 to 4; less is better.
+        /// Rules 1 to 5; less is better.
         let merits: [Int]
         let zone: String
         let isWanted: Bool
@@ -182,7 +184,8 @@ struct GangLaunches {
             let weight: Int = choosy.reduce(0) { $0 + $1.affinityWeight(of: candidate.launch.template) }
             let priority: Int = self.available.priority(of: candidate.launch.offering)
             return Rivals(
-                merits: [isNear ? 0 : 1, candidate.isPart ? 1 : 0, -weight, -priority], zone: zone,
+                merits: [isNear ? 0 : 1, candidate.isPart ? 1 : 0, -weight, candidate.mixesModels ? 1 : 0, -priority],
+                zone: zone,
                 isWanted: self.isWanted(candidate.launch.offering))
         }
         let zoneCosts: [Rivals: Double] = Dictionary(zip(rivals, found.map(\.costOfZone)), uniquingKeysWith: min)

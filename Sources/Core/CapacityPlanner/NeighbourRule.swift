@@ -72,7 +72,25 @@ extension PodState {
 }
 
 extension ClusterSnapshot {
-    /// Whether running pods lose none of their preferences and spreads by these moves.
+    /// The node of each of these services whose several replicas with devices all run on one. Gangs are left out.
+    ///
+    /// - Parameter targets: Where some of the pods are to be instead.
+    package func loneNodes(
+        of services: Set<ServiceKey>, moving targets: [PodKey: NodeState] = [:]
+    ) -> [ServiceKey: NodeState] {
+        guard !services.isEmpty else { return [:] }
+        var nodes: [ServiceKey: [NodeState]] = [:]
+        for pod in self.pods where pod.usesDevices && !pod.isTerminating && pod.group == nil {
+            guard let service = pod.replica?.service, services.contains(service),
+                let node = targets[pod.key] ?? pod.node.flatMap(self.nodeIndex).map({ self.nodes[$0] })
+            else { continue }
+            nodes[service, default: []].append(node)
+        }
+        return nodes.compactMapValues { all in all.count > 1 && all.allSatisfy { $0.name == all[0].name } ? all[0] : nil
+        }
+    }
+
+    /// Whether running pods lose none of their preferences and spreads by these moves, and no service ends up on one spot node.
     ///
     /// - Parameter trial: Has the nodes to which they move.
     func keepsPreferences(after assignments: [Assignment], in trial: ClusterSnapshot) -> Bool {
@@ -81,6 +99,11 @@ extension ClusterSnapshot {
                 let from = pod.node.flatMap(self.nodeIndex), let to = trial.nodeIndex(of: assignment.node)
             else { return nil }
             return (pod, self.nodes[from], trial.nodes[to])
+        }
+        let targets: [PodKey: NodeState] = Dictionary(moves.map { ($0.pod.key, $0.to) }) { $1 }
+        let gathered: Set<ServiceKey> = ServiceMarkets.services(of: moves.filter(\.to.isSpot).map(\.pod))
+        for (service, node) in self.loneNodes(of: gathered, moving: targets) where node.isSpot {
+            guard self.loneNodes(of: [service])[service]?.isSpot == true else { return false }
         }
         var owners: [NeighbourRule: [Int]] = [:]
         for (index, (pod, from, to)) in moves.enumerated() where pod.statesPlacement {

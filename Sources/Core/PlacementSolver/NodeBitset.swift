@@ -81,6 +81,13 @@ public struct NodeBitset: Hashable, Sendable {
         }
     }
 
+    mutating func subtract(_ other: NodeBitset) {
+        for word in self.words.indices where self.words[word] != 0 {
+            self.words[word] &= ~other.words[word]
+            if self.words[word] == 0 { self.summary[word >> 6] &= ~(1 << (word & 63)) }
+        }
+    }
+
     package func isSubset(of other: NodeBitset) -> Bool { zip(self.words, other.words).allSatisfy { $0 & ~$1 == 0 } }
 
     package func isDisjoint(with other: NodeBitset) -> Bool { zip(self.words, other.words).allSatisfy { $0 & $1 == 0 } }

@@ -40,7 +40,7 @@ struct PlanningCycle {
     /// A cycle that explains and reports nothing. It keeps no second state, so its decisions copy no table.
     init(deciding state: consuming SolverState, _ configuration: PlannerConfiguration, atSeconds now: Int64) {
         self.rules = QueueRules(configuration, atSeconds: now)
-        state.nowSeconds = now
+        (state.nowSeconds, state.restartSeconds) = (now, configuration.stopPrices.restartSeconds)
         state.compileShapesOfDemand()
         state.forecastBatch()
         self.configuration = configuration
@@ -64,6 +64,7 @@ struct PlanningCycle {
             self.explainer.note(unit.pods, explanation)
             return false
         }
+        self.spareNodes(ofWaiting: admitted)
         var queue: DemandQueue = DemandQueue(admitted)
         self.lowestPendingPriority = queue.lowestPriority ?? .max
         self.unreservedStandIns = DemandUnit.standIns(&self.state, self.rules, keys)

@@ -36,6 +36,7 @@ public struct DeviceDemandRule: Hashable, Sendable {
     /// -1 if the pod declares none.
     public let thousandthsPerDevice: Int32
     public let needsIdleDevices: Bool
+    let prefersEmptyDevices: Bool
 
     public init(_ request: DeviceRequest) {
         switch request.kind {
@@ -47,6 +48,7 @@ public struct DeviceDemandRule: Hashable, Sendable {
         self.count = Int32(clamping: request.count)
         self.memoryMiBPerDevice = request.memoryMiBPerDevice.map { max(0, $0) } ?? -1
         self.needsIdleDevices = request.needsIdleDevices
+        self.prefersEmptyDevices = request.prefersEmptyDevices
         self.thousandthsPerDevice = request.thousandthsPerDevice.map { Int32(clamping: max(0, $0)) } ?? -1
     }
 }
@@ -134,8 +136,8 @@ public struct DeviceRule: Hashable, Sendable {
     ///
     /// If a plugin picks the device, the request must fit on every device that the plugin may pick with these loads.
     /// The result is the lowest index among these. It is a guess: `DeviceLedger.choose` also checks that the memory
-    /// suffices if the guess is wrong. If the planner picks, it takes the fullest device on which the request fits.
-    /// Ties go to the lowest index.
+    /// suffices if the guess is wrong. If the planner picks, it takes the fullest device on which the request fits,
+    /// or the emptiest if the request prefers that. Ties go to the lowest index.
     ///
     /// - Parameters:
     ///   - range: The positions of the pool's devices in `loads`.
@@ -170,7 +172,7 @@ public struct DeviceRule: Hashable, Sendable {
         _ request: DeviceDemandRule, from loads: [DeviceLoad], _ range: Range<Int>, avoiding avoided: DeviceSet
     ) -> Int? {
         guard self.isPickedByPlugin else {
-            return self.fullestWithRoom(for: request, in: loads, range, avoiding: avoided)
+            return self.bestWithRoom(for: request, in: loads, range, avoiding: avoided)
         }
         let open = self.candidates(for: request, in: loads, range)
         for index in 0..<min(range.count, DeviceSet.capacity) where open.contains(index) {
@@ -205,14 +207,17 @@ public struct DeviceRule: Hashable, Sendable {
         return open
     }
 
-    private func fullestWithRoom(
+    private func bestWithRoom(
         for request: DeviceDemandRule, in loads: [DeviceLoad], _ range: Range<Int>, avoiding avoided: DeviceSet
     ) -> Int? {
         var best: Int?
         for index in 0..<min(range.count, DeviceSet.capacity) where !avoided.contains(index) {
             guard self.hasRoom(for: request, beside: loads[range.lowerBound + index]) else { continue }
-            if let current = best, !loads[range.lowerBound + index].isFuller(than: loads[range.lowerBound + current]) {
-                continue
+            if let current = best {
+                let (own, other) = (loads[range.lowerBound + index], loads[range.lowerBound + current])
+                guard request.prefersEmptyDevices ? other.isFuller(than: own) : own.isFuller(than: other) else {
+                    continue
+                }
             }
             best = index
         }

@@ -119,6 +119,12 @@ public struct DeviceRequest: Hashable, Sendable {
     public var needsIdleDevices = false
     /// Whether the node must have exactly one device. Only such a node of GKE gives a container several MPS shares.
     package var needsSingleDevice: Bool = false
+    /// Whether the pod accepts a slot only because it has not forbidden one.
+    package var prefersWholeDevices: Bool = false
+    /// Whether the pod asks for the emptiest device of its node, not the fullest.
+    package var prefersEmptyDevices: Bool = false
+    /// Whether the pod asks for the node with the most free devices.
+    package var prefersEmptyNodes: Bool = false
 
     public init(
         resource: ResourceName, kind: Kind, count: Int, memoryMiBPerDevice: Int64? = nil,

@@ -1,6 +1,6 @@
 import Primitives
 
-/// A hash of the name of a container image. A collision only spoils a choice between equal nodes.
+/// A hash of the name of a container image. A collision only spoils a choice between nodes.
 package struct ImageID: Hashable, Sendable {
     private let hash: UInt32
 
@@ -19,6 +19,19 @@ package struct ImageID: Hashable, Sendable {
     }
 }
 
+/// An image on a node.
+package struct PulledImage: Hashable, Sendable {
+    package let id: ImageID
+    /// How long another node is assumed to take for it.
+    package let pullSeconds: Int64
+    /// What a node downloads and unpacks in a second.
+    private static let pulledBytes: Int64 = 100_000_000
+
+    package init(_ name: String, bytes: Int64) {
+        (self.id, self.pullSeconds) = (ImageID(name), bytes / Self.pulledBytes)
+    }
+}
+
 extension PodState {
     /// The image of the container that uses devices. Nil for a pod without devices, or with a node.
     package var image: ImageID? {
@@ -29,7 +42,7 @@ extension PodState {
 
 extension NodeState {
     /// The images that the node has pulled, as far as a pull takes long.
-    package var largeImages: [ImageID] {
+    package var largeImages: [PulledImage] {
         get { self.storage.fields.largeImages }
         set { self.ownStorage().fields.largeImages = newValue }
     }

@@ -28,7 +28,7 @@ extension NodeState {
         var emptyResources: [ResourceName] = []
         var healthFacts = HealthFacts()
         var numa: NUMALayout?
-        var largeImages: [ImageID] = []
+        var largeImages: [PulledImage] = []
     }
 
     @usableFromInline typealias Storage = SharedStorage<Fields>

@@ -40,6 +40,7 @@ extension PodState {
         var boxedRollout: RolloutBox?
         var isTerminationOverdue: Bool = false
         var isControlledByPod = false
+        var usesHostNetwork: Bool = false
         var boxedOrigins: DemandOriginsBox?
     }
 

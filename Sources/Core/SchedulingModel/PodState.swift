@@ -289,6 +289,14 @@ public final class ConstraintsBox: Hashable, Sendable {
     public func hash(into hasher: inout Hasher) { hasher.combine(self.value) }
 }
 
+extension PodState {
+    /// Whether the pod listens on its node's own addresses, perhaps on ports that it does not declare.
+    package var usesHostNetwork: Bool {
+        get { self.storage.fields.usesHostNetwork }
+        set { self.ownStorage().fields.usesHostNetwork = newValue }
+    }
+}
+
 /// A pod's scheduling constraints, except the requested amounts.
 public struct SchedulingConstraints: Hashable, Sendable {
     /// Labels with the values that the node must have.

@@ -17,7 +17,16 @@ struct SpreadWaits: Sendable {
 
     /// - Parameter tokens: The launches for which pods wait.
     mutating func note(_ tokens: [PodKey: String], _ view: ClusterView) {
-        let pods = view.stayingPods(tokens.keys).filter { $0.node == nil && $0.group == nil && $0.looksAtOtherPods }
+        var areNew: [ServiceKey: Bool] = [:]
+        func isNew(_ service: ServiceKey) -> Bool {
+            let isNew: Bool = areNew[service] ?? view.cluster.pods(of: service).allSatisfy { $0.state.node == nil }
+            areNew[service] = isNew
+            return isNew
+        }
+        let pods = view.stayingPods(tokens.keys).filter { pod in
+            guard pod.node == nil, pod.group == nil else { return false }
+            return pod.looksAtOtherPods || pod.replica.map { isNew($0.service) } == true
+        }
         for (controller, pods) in Dictionary(grouping: pods, by: \.controller)
         where pods.count > 1 && self.waits[controller]?.end == nil {
             self.waits[controller] = Wait(tokens: pods.reduce(into: [:]) { $0[$1.key] = tokens[$1.key] })

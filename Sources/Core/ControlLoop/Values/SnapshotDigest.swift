@@ -198,6 +198,9 @@ struct SnapshotDigest {
         self.mix(UInt64(bitPattern: Int64(request.thousandthsPerDevice ?? -1)))
         if request.needsIdleDevices { self.mix("idle") }
         if request.needsSingleDevice { self.mix("single") }
+        if request.prefersWholeDevices { self.mix("rather whole") }
+        if request.prefersEmptyDevices { self.mix("empty devices") }
+        if request.prefersEmptyNodes { self.mix("empty nodes") }
     }
 
     private mutating func mix(_ group: PodGroup) {

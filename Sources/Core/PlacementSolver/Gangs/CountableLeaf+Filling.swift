@@ -70,15 +70,8 @@ extension CountableLeaf {
 
     private func divideAmongNodes(_ count: Int, nodes: [Int], capacity: [Int32], _ state: inout SolverState) -> [Share]
     {
-        // Among nodes with equal capacity for these pods: the preferred node, then the fuller one, then the earlier one
-        // in the tree.
-        let scorer =
-            state.classes.rules[self.shape].hasPreferences
-            ? NodePreferences(state.classes.shapes[self.shape].constraints) : nil
-        let ranks = nodes.map { node in
-            let preference = scorer?.score(of: state.snapshot.nodes[node]) ?? 0
-            return (-preference, state.bystanderUnits(node: node), state.cluster.treePosition[node])
-        }
+        // Among nodes with equal capacity for these pods: the fuller one, then the earlier one in the tree.
+        let ranks = nodes.map { (state.bystanderUnits(node: $0), state.cluster.treePosition[$0]) }
         let ordered = nodes.indices.sorted { ranks[$0] < ranks[$1] }.map { nodes[$0] }
         if state.classes.shapes[self.shape].prefersEmptyNodes {
             var left = count

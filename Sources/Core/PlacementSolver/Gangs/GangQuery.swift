@@ -9,6 +9,8 @@ public struct GangQuery: Sendable {
     public var stepLimit = 20_000
     /// The nodes that the members may use; nil for all.
     package var nodes: NodeBitset?
+    /// False if the caller only asks whether the gang fits.
+    package var followsWishes: Bool = true
 
     public init() {}
 }

@@ -178,8 +178,7 @@ extension SolverState {
             let start = self.checkpoint
             let allowed = query.nodes ?? self.everyNode
             if search.place(top, in: allowed, &self) {
-                if !self.cluster.riskTiers.isEmpty { search.lowerRisk(since: start, in: allowed, &self) }
-                if query.nodes == nil { search.avoidEndingNodes(since: start, &self) }
+                if query.followsWishes { search.followWishes(since: start, in: allowed, &self) }
                 let decided = self.podsPlaced(since: start)
                 return .satisfied(placed: self.counters.isEmpty ? RingOrder.straighten(decided, &self) : decided)
             }

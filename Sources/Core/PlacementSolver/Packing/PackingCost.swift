@@ -11,7 +11,7 @@ struct PackingCost {
     /// The devices that the pod takes from pods which can use no other model.
     private(set) var scarcity: Double = 0
     /// Up to 1 for the share of the node that stays free, and several times that for opening an empty node. The search adds the
-    /// penalties of `DefaultPreferences`.
+    /// `ReplicaPenalty`.
     var looseness: Double = 0
     /// Whether the pod would start to use an empty node, and leave a part of it free.
     private(set) var opensNode: Bool = false

@@ -5,7 +5,7 @@ extension NodeSearch {
     /// How many nodes of one bucket of an index are compared, and how many are examined to find them. They have about the
     /// same free capacity, so more would add little.
     private static let bucketLimits: (compared: Int, examined: Int) = (4, 32)
-    /// How many further nodes are examined for `DefaultPreferences`, after one was found that packs well.
+    /// How many further nodes are examined for `ReplicaPenalty`, after one was found that packs well.
     private static let preferenceLimit: Int = 64
 
     /// The cheapest of a few nodes from each bucket, fullest first. Ties go to the first, and among equal empty nodes to
@@ -14,14 +14,14 @@ extension NodeSearch {
     /// The search ends at a node that *packs well*: the pod wastes nothing there, and does not open it. A pod that leaves a gap on a device
     /// visits all buckets, because the size of that gap matters.
     func cheapestNode(in candidates: NodeBitset, _ state: inout SolverState) -> Candidate? {
-        let preferences: DefaultPreferences? = DefaultPreferences(of: self.pod, state.classes.rules[self.shape], &state)
+        let preferences: ReplicaPenalty? = ReplicaPenalty(of: self.pod, state.classes.rules[self.shape], &state)
         state.prepareForecast()
         guard let best = self.compareNodes(in: candidates, preferences, state) else { return nil }
         return self.equalNodeInFullestRack(as: best.node, in: candidates, &state) ?? best
     }
 
     private func compareNodes(
-        in candidates: NodeBitset, _ preferences: DefaultPreferences?, _ state: SolverState
+        in candidates: NodeBitset, _ preferences: ReplicaPenalty?, _ state: SolverState
     ) -> Candidate? {
         let rule: ShapeRule = state.classes.rules[self.shape]
         let forecast: DemandForecast = state.forecast ?? DemandForecast()
@@ -54,7 +54,7 @@ extension NodeSearch {
             var cost: PackingCost = PackingCost(of: rule, at: place, forecast, state)
             cost.looseness += penalty
             // A gain in packing does not justify putting replicas together.
-            if preferences?.isOfReplica == true { cost.waste = max(0, cost.waste) }
+            if preferences != nil { cost.waste = max(0, cost.waste) }
             let total: Double = cost.total(idleShare: idleShare)
             if total < best?.total ?? .infinity { best = (place, total, penalty) }
 

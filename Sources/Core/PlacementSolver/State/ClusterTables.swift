@@ -25,6 +25,7 @@ struct ClusterTables: Sendable {
     /// The number of pods that request each row's resource. Nil until an update needs it.
     private var requestCounts: [Int]?
     private var allowedNodes = AllowedNodesCache()
+    var nodeSets: NodeSets = NodeSets()
     /// The nodes on which a claim has devices and no pod.
     private(set) var nodesWithAbandonedClaims: Set<Int>
 
@@ -63,6 +64,7 @@ struct ClusterTables: Sendable {
         self.nodeKinds.apply(shift, nodes)
         self.riskTiers.apply(shift)
         self.nodeEnds.apply(shift)
+        self.nodeSets = NodeSets()
         self.allowedNodes.note(.shifted(shift))
         self.nodesWithAbandonedClaims = Set(self.nodesWithAbandonedClaims.compactMap(shift.moved))
         for axis in Array(self.axes.keys) { self.axes[axis]?.apply(shift, nodes) }
@@ -97,6 +99,7 @@ struct ClusterTables: Sendable {
         self.nodeKinds.update(node, to: nodes[node])
         self.riskTiers.update(node, to: nodes[node].faultRisk)
         self.nodeEnds.update(node, to: nodes[node])
+        self.nodeSets = NodeSets()
         self.allowedNodes.note(.changed(node))
         for case .label(let key) in Array(self.axes.keys) { self.axes[.label(key)]?.update(node, to: nodes[node]) }
         if nodes[node].hasAbandonedClaims {

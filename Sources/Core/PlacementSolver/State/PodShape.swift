@@ -23,7 +23,8 @@ struct PodShape {
     /// The allowed nodes on which a slot or fraction can use devices that are configured for sharing.
     let sharedNodes: NodeBitset
     var claims = ShapeClaims.none
-    /// Whether the pods take the nodes with the most free devices, not the fewest. See `PodState.wasMisaligned`.
+    /// Whether the pods take the nodes with the most free devices, not the fewest. See `PodState.wasMisaligned`
+    /// and `DeviceRequest.prefersEmptyNodes`.
     var prefersEmptyNodes = false
     /// See `AllowedNodes.meetNUMAPolicies`.
     var meetsNUMAPolicies = false

@@ -24,13 +24,17 @@ struct RiskTiers: Equatable, Sendable {
     /// The nodes that are not unhealthy; nil if no node has a higher risk than usual.
     var healthy: NodeBitset? { self.atMost.last }
 
-    func risk(of node: Int) -> FaultRisk { self.riskByNode[node] }
-
-    /// The sets of nodes to try for a gang, best first. Each comes with the highest risk that it contains.
-    func choices(forDevices count: Int) -> [(nodes: NodeBitset, risk: FaultRisk)] {
-        let all = zip(self.atMost, FaultRisk.allCases).map { (nodes: $0, risk: $1) }
-        guard count <= Self.smallDeviceCount else { return all }
-        return (self.recentlyRepaired.map { [($0, .repairedToday)] } ?? []) + all.suffix(1)
+    /// The sets of nodes to try for one of the wishes about risk, best first.
+    ///
+    /// - Parameter count: 0 for a single pod.
+    /// - Precondition: Some node has a higher risk than usual.
+    func choices(for wish: Wish, gangDeviceCount count: Int) -> [NodeBitset] {
+        let isSmall: Bool = count <= Self.smallDeviceCount
+        switch wish {
+        case .healthy: return self.atMost.suffix(1)
+        case .settled: return isSmall ? [] : self.atMost.dropLast().suffix(1)
+        default: return isSmall ? self.recentlyRepaired.map { [$0] } ?? [] : self.atMost.dropLast()
+        }
     }
 
     /// - Complexity: O(1) if the node's risk is unchanged, otherwise O(*n*).

@@ -26,6 +26,7 @@ struct ShapeRule: Sendable {
     let mayShareDevices: Bool
     /// Whether a soft preference requires a comparison of all nodes.
     let hasPreferences: Bool
+    let prefersEmptyNodes: Bool
     /// Whether placing one pod of this shape can change the allowed nodes of another, apart from using capacity.
     let isCoupledAcrossNodes: Bool
     let traits: PodMix.Traits
@@ -45,7 +46,7 @@ extension ShapeRule {
         let hasPreferences =
             !(constraints.preferredNodeAffinity.isEmpty && constraints.preferredPodAffinity.isEmpty
             && constraints.preferredPodAntiAffinity.isEmpty && constraints.topologySpread.allSatisfy(\.isRequired))
-            || meetsSoftTaints || shape.prefersEmptyNodes
+            || meetsSoftTaints
         let isCoupled =
             !(constraints.requiredPodAffinity.isEmpty && constraints.requiredPodAntiAffinity.isEmpty
             && constraints.topologySpread.allSatisfy { !$0.isRequired }
@@ -61,6 +62,7 @@ extension ShapeRule {
             choosesDevices: !constraints.deviceChoices.isEmpty, meetsNUMAPolicies: shape.meetsNUMAPolicies,
             claimedUnits: Int32(clamping: shape.claims.leastCount),
             mayShareDevices: shape.deviceRequests.contains { $0.kind == .slot || $0.kind == .fraction },
-            hasPreferences: hasPreferences, isCoupledAcrossNodes: isCoupled, traits: traits)
+            hasPreferences: hasPreferences, prefersEmptyNodes: shape.prefersEmptyNodes, isCoupledAcrossNodes: isCoupled,
+            traits: traits)
     }
 }

@@ -56,7 +56,7 @@ extension SolverState {
             poolRow: key.deviceRequests.first.flatMap { self.cluster.poolRowByResource[$0.resource] },
             constraints: constraints, namespace: key.namespace, allowedNodes: nodes.allowed, sharedNodes: nodes.shared)
         shape.claims = claims
-        shape.prefersEmptyNodes = nodes.wasMisaligned
+        shape.prefersEmptyNodes = nodes.wasMisaligned || key.deviceRequests.contains(where: \.prefersEmptyNodes)
         shape.meetsNUMAPolicies = nodes.meetNUMAPolicies
         self.addCounters(to: &shape, key)
         let number = self.classes.add(

@@ -19,6 +19,10 @@ public struct SolverState: Sendable {
     public internal(set) var groups: GroupTree
     /// The time of the decisions, in seconds since 1970; 0 if unknown.
     package var nowSeconds: Int64 = 0
+    /// See `StopPrices.restartSeconds`.
+    package var restartSeconds: Int64 = StopPrices().restartSeconds
+    /// See `noteWaiting`.
+    var neededNodes: [NodeBitset] = []
 
     /// Tables that do not change while pods are placed.
     var cluster: ClusterTables

@@ -117,27 +117,8 @@ extension PlanningCycle {
             self.preemption.deferredPods += pods
             return false
         }
-        let lasting = search.flatMap { self.victimsOnLastingNodes(insteadOf: victims, $0, for: pods) }
-        self.preempt(lasting?.victims ?? victims, for: unit, on: lasting?.nodes ?? nodes)
+        self.preempt(victims, for: unit, on: nodes)
         return true
-    }
-
-    /// Victims that are no dearer, on the nodes that the pods would prefer if they were free. Nil if there are none.
-    private mutating func victimsOnLastingNodes(
-        insteadOf victims: [VictimUnit], _ search: PreemptionSearch, for pods: [Int]
-    ) -> (victims: [VictimUnit], nodes: NodeBitset)? {
-        guard var nodes = self.state.lastingNodes(for: pods),
-            !victims.flatMap(\.pods).compactMap(self.state.node(of:)).allSatisfy(nodes.contains)
-        else { return nil }
-        if let allowed = search.nodes { nodes.formIntersection(allowed) }
-        var narrower: PreemptionSearch = search
-        narrower.nodes = nodes
-        guard !nodes.isEmpty, let others = self.run(narrower).victims else { return nil }
-        let (new, old): (DisruptionCost, DisruptionCost) = (search.victims.cost(others), search.victims.cost(victims))
-        return (new.highestPriority, new.endedJobs + new.endedPods, new.price) <= (
-            old.highestPriority, old.endedJobs + old.endedPods, old.price
-        )
-            ? (others, nodes) : nil
     }
 
     /// False if kube-scheduler evicts for the unit. It knows neither guarantees nor pools.
@@ -166,11 +147,13 @@ extension PlanningCycle {
             stepLimit: max(1, self.preemption.steps.allowance(for: subject)))
     }
 
-    /// Nil if no allowed evictions are enough.
+    /// Nil if no allowed evictions are enough. Among victims that cost about the same, the preemptor's wishes decide.
     mutating func victims(_ search: PreemptionSearch) -> [VictimUnit]? {
         let result = self.run(search)
         if result.limitReached { self.preemptionLimitReached = true }
-        return result.victims
+        return result.victims.map { victims in
+            self.reservations.looking(at: &self.state) { search.followingWishes(insteadOf: victims, &$0) }
+        }
     }
 
     private mutating func run(_ search: PreemptionSearch) -> PreemptionSearch.Result {
@@ -255,7 +238,7 @@ extension PlanningCycle {
         if self.losesMembers(unit) { return true }
         let start = self.state.checkpoint
         defer { self.state.rollback(to: start) }
-        if case .noRoom = self.state.placeGroup(top, PreemptionSearch.query(on: nodes)) { return false }
+        if case .noRoom = self.state.placeGroup(top, PreemptionSearch.question(on: nodes)) { return false }
         return true
     }
 

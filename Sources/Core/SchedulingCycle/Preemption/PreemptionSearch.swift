@@ -24,7 +24,9 @@ struct PreemptionSearch {
     let bounds: [VictimBounds.Rank]
     let rule: EvictionRule
     var ledger: EvictionLedger
-    let stepLimit: Int
+    var stepLimit: Int
+    /// Victims that cost more are of no use. Nil if any are.
+    var ceiling: DisruptionCost?
 
     /// The query for each trial placement of a gang.
     static var query: GangQuery {
@@ -37,6 +39,13 @@ struct PreemptionSearch {
     static func query(on nodes: NodeBitset?) -> GangQuery {
         var query: GangQuery = Self.query
         query.nodes = nodes
+        return query
+    }
+
+    /// The query that only asks whether a gang fits.
+    static func question(on nodes: NodeBitset?) -> GangQuery {
+        var query: GangQuery = Self.query(on: nodes)
+        query.followsWishes = false
         return query
     }
 
@@ -68,7 +77,7 @@ struct PreemptionSearch {
             if let counter = GangCounter(top, Self.query(on: nodes), &state) { return counter.fits }
             let start = state.checkpoint
             defer { state.rollback(to: start) }
-            if case .satisfied(let placed) = state.placeGroup(top, Self.query(on: nodes)) { return !placed.isEmpty }
+            if case .satisfied(let placed) = state.placeGroup(top, Self.question(on: nodes)) { return !placed.isEmpty }
             return false
         }
     }

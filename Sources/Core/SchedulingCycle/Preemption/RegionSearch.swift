@@ -39,7 +39,10 @@ struct RegionSearch {
 
     /// Whether victims of this cost may be evicted, and are cheaper than the best.
     func mayImprove(_ cost: DisruptionCost) -> Bool {
-        self.best.map { cost < $0.cost } ?? self.search.rule.outranks(Int32(clamping: cost.highestPriority))
+        guard let bound = self.best?.cost ?? self.search.ceiling else {
+            return self.search.rule.outranks(Int32(clamping: cost.highestPriority))
+        }
+        return cost < bound
     }
 
     /// Whether the limit allows another trial. If not, sets `limitReached`.
@@ -52,7 +55,10 @@ struct RegionSearch {
     mutating func look(in region: Region, _ state: inout SolverState) {
         let priorities = Set(region.units.lazy.filter { $0.kind != .shrink }.map(\.priority)).sorted()
         for threshold in [nil] + priorities.map(Optional.some) {
-            if let threshold, let best, Int(threshold) > best.cost.highestPriority { return }
+            if let threshold, let bound = self.best?.cost ?? self.search.ceiling, Int(threshold) > bound.highestPriority
+            {
+                return
+            }
             let eligible = region.units.filter { unit in
                 unit.kind == .shrink || threshold.map { unit.priority <= $0 } ?? false
             }
@@ -188,7 +194,7 @@ struct RegionSearch {
         guard self.areWithinBudgets(set) else { return }
         let cost = self.search.victims.cost(set)
         self.stepLimit = min(self.stepLimit, self.stepCount + self.improvingStepLimit)
-        if self.best.map({ cost < $0.cost }) ?? true { self.best = (set, cost) }
+        if (self.best?.cost ?? self.search.ceiling).map({ cost < $0 }) ?? true { self.best = (set, cost) }
     }
 
     /// Drops the units that need not be evicted, the last ones first (Junker's QuickXplain).

@@ -10,6 +10,8 @@ struct QueueMemory: Sendable {
     var victimBounds = VictimBounds()
     /// See `Backlog.oldestTickets`. Empty without guarantees.
     var backlog: [(priority: Int, ticket: QueueTicket)] = []
+    /// Those of the backlog.
+    var needs: [WaitingNeed] = []
     /// Those of the last round.
     var reservations: [Reservation] = []
     /// Nodes that may have become better for a reservation since the last round.

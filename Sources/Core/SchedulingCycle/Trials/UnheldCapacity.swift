@@ -22,13 +22,21 @@ package struct UnheldCapacity {
     /// The nodes of those waiting members of one gang that fit, the largest first.
     ///
     /// - Parameter choices: A member takes a node that is in all domains of the first choice that has one.
-    package mutating func places(of members: [PodKey], in choices: [[TopologyDomain]]) -> [PodKey: NodeName] {
+    /// - Parameter isSuitable: Nil if every node is.
+    package mutating func places(
+        of members: [PodKey], in choices: [[TopologyDomain]], on isSuitable: ((NodeState) -> Bool)? = nil
+    ) -> [PodKey: NodeName] {
         let snapshot: ClusterSnapshot = self.cycle.snapshot
         let pods: [Int] = members.compactMap(snapshot.podIndex).sorted {
             snapshot.pods[$0].cardThousandths > snapshot.pods[$1].cardThousandths
         }
         guard let first = pods.first else { return [:] }
-        let (sets, holds) = (choices.map { self.nodes(in: $0) }, self.bookedPods(yieldingTo: first))
+        var sets: [NodeBitset] = choices.map { self.nodes(in: $0) }
+        if let isSuitable {
+            let suitable: NodeBitset = NodeBitset(capacity: snapshot.nodes.count) { isSuitable(snapshot.nodes[$0]) }
+            for index in sets.indices { sets[index].formIntersection(suitable) }
+        }
+        let holds: (own: [Int], behind: [Int]) = self.bookedPods(yieldingTo: first)
         var places: [PodKey: NodeName] = [:]
         _ = self.cycle.reservations.lending(holds.own + holds.behind, in: &self.cycle.state) { state in
             for nodes in sets {

@@ -45,7 +45,7 @@ package struct GPUModels: Sendable {
         return matches.min(by: <)?.name ?? self.name(ofProduct: product)
     }
 
-    private static func matches(_ name: String, product: String) -> Bool {
+    fileprivate static func matches(_ name: String, product: String) -> Bool {
         let words: [String] = self.words(of: name).map { $0.uppercased() }
         return !words.isEmpty && Set(self.words(of: product).map { $0.uppercased() }).isSuperset(of: words)
     }
@@ -56,6 +56,16 @@ package struct GPUModels: Sendable {
 }
 
 extension NodeState {
+    /// Whether the GPUs of both nodes are known to differ. A pool's settings may name a model more briefly than its nodes do.
+    package func hasOtherModel(than other: NodeState) -> Bool {
+        guard let own = self.gpuProduct, let theirs = other.gpuProduct, own != theirs, own != "unknown",
+            theirs != "unknown"
+        else { return false }
+        let typeLabel: String = "node.kubernetes.io/instance-type"
+        if let type = self.labels[typeLabel], type == other.labels[typeLabel] { return false }
+        return !GPUModels.matches(own, product: theirs) && !GPUModels.matches(theirs, product: own)
+    }
+
     /// The product of the node's first accelerator, or `unknown`. Nil if it has none.
     package var gpuProduct: String? {
         if let pool = self.devicePools.first { return pool.product ?? "unknown" }

@@ -82,7 +82,7 @@ struct NodeImport {
         state.refusesDisruption = DisruptionMarks.protectNode(node.metadata.annotations)
         state.isSpot = NodeState.isSpot(node.metadata.labels)
         if !state.devicePools.isEmpty || state.claimableDevices != nil {
-            state.largeImages = node.largeImages.map(ImageID.init)
+            state.largeImages = node.largeImages.sorted(by: <).map(PulledImage.init)
         }
         state.creationSeconds = node.metadata.creationSeconds ?? 0
         state.endSeconds = node.metadata.annotations[Self.endAnnotation].flatMap(RFC3339.seconds)

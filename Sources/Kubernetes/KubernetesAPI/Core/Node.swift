@@ -41,8 +41,8 @@ public struct Node: Hashable, Sendable, ObjectReadable {
     package var reducedResources: [String: Reduction] = [:]
     public var conditions: [Condition]
     package var bootID: String?
-    /// All names of the images with at least `largeImageBytes`.
-    package var largeImages: [String] = []
+    /// The size of each image with at least `largeImageBytes`, by all of its names.
+    package var largeImages: [String: Int64] = [:]
     static let largeImageBytes: Int64 = 1_000_000_000
     /// Features that the kubelet supports and that some pods require.
     public var declaredFeatures: [String]
@@ -71,7 +71,11 @@ public struct Node: Hashable, Sendable, ObjectReadable {
         self.conditions = status?.objects("conditions", as: Condition.self) ?? []
         self.bootID = status?.object("nodeInfo")?.string("bootID")
         let images = status?.value["images"]?.elements.filter { $0["sizeBytes"]?.integer ?? 0 >= Self.largeImageBytes }
-        self.largeImages = (images ?? []).flatMap { $0["names"]?.elements.compactMap(\.string) ?? [] }
+        for image in images ?? [] {
+            for name in image["names"]?.elements.compactMap(\.string) ?? [] {
+                self.largeImages[name] = image["sizeBytes"]?.integer
+            }
+        }
         self.declaredFeatures = status?.strings("declaredFeatures") ?? []
         self.hasErrors = fields.errorCount > errorsBefore
     }

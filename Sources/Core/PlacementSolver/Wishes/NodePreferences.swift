@@ -9,20 +9,18 @@ struct NodePreferences {
     /// One score per node: the sum of four preferences. Each is scaled to 0 … 100 over these nodes as in
     /// kube-scheduler, with its default weights (soft taints 3, node affinity 2, spread 2, pod affinity 2).
     func scores(of nodes: [Int], for pod: Int, _ state: inout SolverState) -> [Int] {
-        let taints = nodes.map { self.softTaintCount(of: state.snapshot.nodes[$0]) }
-        let affinity = nodes.map { self.constraints.affinityWeight(of: state.snapshot.nodes[$0]) }
-        let spread = self.spreadCounts(around: nodes, for: pod, &state)
-        let pods = self.podAffinityWeights(around: nodes, &state)
-        let scaled = [
-            (3, Self.scaled(taints.map { -$0 })), (2, Self.scaled(affinity)), (2, Self.scaled(spread.map { -$0 })),
-            (2, Self.scaled(pods)),
-        ]
+        let scaled = self.measures(of: nodes, for: pod, &state).map { ($0.weight, Self.scaled($0.values)) }
         return nodes.indices.map { index in scaled.reduce(0) { $0 + $1.0 * $1.1[index] } }
     }
 
-    /// The score of a node regardless of other pods: the weights of preferred node affinity, minus 100 per soft taint.
-    func score(of node: NodeState) -> Int {
-        self.constraints.affinityWeight(of: node) - 100 * self.softTaintCount(of: node)
+    /// The four preferences before they are scaled, with one value per node. More is better.
+    func measures(of nodes: [Int], for pod: Int, _ state: inout SolverState) -> [(weight: Int, values: [Int])] {
+        [
+            (3, nodes.map { -self.softTaintCount(of: state.snapshot.nodes[$0]) }),
+            (2, nodes.map { self.constraints.affinityWeight(of: state.snapshot.nodes[$0]) }),
+            (2, self.spreadCounts(around: nodes, for: pod, &state).map { -$0 }),
+            (2, self.podAffinityWeights(around: nodes, &state)),
+        ]
     }
 
     /// The number of the node's PreferNoSchedule taints that are not tolerated.
