@@ -123,6 +123,7 @@ e2e: debug ## manifests against schemas; alert rules; the controller under their
 	@e2e/control-plane/controller.sh .build/debug
 	@e2e/manual/examples.sh .build/debug
 	@e2e/control-plane/control-plane.sh .build/debug
+	@timeout 240 e2e/control-plane/wishes.py .build/debug
 	@timeout 900 e2e/install/chart.py .build/debug
 	@e2e/fake/page.sh .build/debug
 	@e2e/manual/train-on-spot.sh
