@@ -4,6 +4,7 @@
 A replica has 1 to 8 GPUs. A machine pulls an image in 180 s, and a replica loads its model in 300 s. The load is an
 hour of an inference trace, smoothed and stretched to a day. The autoscaler aims at 80 % use, and scales in five minutes
 late. A seed chooses the services' sizes and hours, and where the market begins. Each row is the mean of the seeds.
+Then one service of 2, 3 or 6 replicas of one GPU runs alone, on machines with eight GPUs.
 Exits with 1 if a move leaves a service without a ready replica.
 """
 import argparse
@@ -17,7 +18,7 @@ import subprocess
 import sys
 import tempfile
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from bench_bill import DAY, MARKETS, TICK, read_zones, write_market
@@ -54,15 +55,15 @@ def demand_rows(days: list[list[float]], seed: int) -> Iterator[str]:
             last = counts
 
 
-def replay(berth: str, days: list[list[float]], zones: list[list[int]], seed: int) -> list[float]:
+def replay(berth: str, gpu_counts: list[int], demand: Iterable[str], zones: list[list[int]], seed: int) -> list[float]:
     length = min(map(len, zones))
     ticks = [(int(seed * 0.381966 * length) + tick) % length for tick in range(END // TICK + 2)]
-    rows = [f"{service},{gpus},180,300,{END}\n" for service, (gpus, _) in enumerate(SERVICES)]
+    rows = [f"{service},{gpus},180,300,{END}\n" for service, gpus in enumerate(gpu_counts)]
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         write_market([[zone[tick] for tick in ticks] for zone in zones], folder)
         (folder / "services.csv").write_text("service,gpus,pull_s,load_s,end_s\n" + "".join(rows))
-        (folder / "demand.csv").write_text("from_s,service,wanted,needed\n" + "".join(demand_rows(days, seed)))
+        (folder / "demand.csv").write_text("from_s,service,wanted,needed\n" + "".join(demand))
         command = [berth, "simulate", "services", "--services", f"{name}/services.csv", "--demand",
                    f"{name}/demand.csv", "--config", f"{name}/berth.yaml", "--spot", name, "-o", "json"]
         report = json.loads(subprocess.run(command, capture_output=True, check=True).stdout)
@@ -79,14 +80,19 @@ def main() -> int:
     parser.add_argument("--seeds", type=int, nargs="+", default=[0, 1, 2])
     options = parser.parse_args()
     days = [read_day(options.requests / f"azure-llm-{name}-2023.csv.gz") for name in ("code", "conversation")]
-    print("| market | minutes a day without a ready replica | through moves | ready, % | cost, % of on demand |")
-    print("|---|--:|--:|--:|--:|")
+    print("| services | market | minutes a day without a ready replica | through moves | ready, % "
+          "| cost, % of on demand |")
+    print("|---|---|--:|--:|--:|--:|")
     is_harmful = False
-    for market in MARKETS:
-        rows = [replay(options.berth, days, read_zones(options.traces, market), seed) for seed in options.seeds]
-        cells = [f"{statistics.mean(column):.1f}" for column in zip(*rows, strict=True)]
-        print(f"| {market} | {' | '.join(cells)} |", flush=True)
-        is_harmful |= any(row[1] > 0 for row in rows)
+    for replicas in (None, 2, 3, 6):
+        for market in MARKETS:
+            zones = read_zones(options.traces, market)
+            rows = [replay(options.berth, [1], [f"0,0,{replicas},{replicas}\n"], zones, seed) if replicas else
+                    replay(options.berth, [gpus for gpus, _ in SERVICES], demand_rows(days, seed), zones, seed)
+                    for seed in options.seeds]
+            cells = [f"{statistics.mean(column):.1f}" for column in zip(*rows, strict=True)]
+            print(f"| {f'one of {replicas}' if replicas else 'ten'} | {market} | {' | '.join(cells)} |", flush=True)
+            is_harmful |= any(row[1] > 0 for row in rows)
     print(CREDIT)
     return int(is_harmful)
 

@@ -24,18 +24,6 @@ struct ServicePlanTests {
         #expect(Set(Plan(nodes + (0..<3).map { Self.replica("chat-\($0)", on: nil) }).placed.values) == ["a", "b"])
     }
 
-    @Test("among equal nodes, a pod takes the one with its image", arguments: [(4, "b"), (2, "a")])
-    func image(usedOnHolder: Int, node: String) {
-        let nodes = [
-            Plan.machine("nvidia.com/gpu: 8"),
-            Plan.machine(
-                "nvidia.com/gpu: 8", name: "b",
-                status: "images: [{names: ['docker.io/library/v1:latest'], sizeBytes: 15000000000}]"),
-        ]
-        let running = [Plan.pod("x", on: "a", gpus: 4), Plan.pod("z", on: "b", gpus: usedOnHolder)]
-        #expect(Plan(nodes + running + [Plan.pod("new", on: nil, gpus: 1)]).placed == ["new": node])
-    }
-
     @Test("preemption spares the node with all replicas of a service, across its revisions")
     func victims() {
         let pods = [

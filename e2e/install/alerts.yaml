@@ -126,6 +126,21 @@ tests:
               summary: A workload in ml has waited for GPUs for more than two days
               description: berth queue shows who is ahead of it, and which nodes it has reserved.
 
+  - name: a replica waits
+    interval: 1m
+    input_series:
+      - {series: 'berth_service_waiting_since_seconds{workload="Deployment ml/chat"}', values: '60+0x10'}
+    alert_rule_test:
+      - alertname: ReplicaWaits
+        eval_time: 6m
+      - alertname: ReplicaWaits
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, workload: Deployment ml/chat}
+            exp_annotations:
+              summary: A replica of Deployment ml/chat has waited for a node for more than five minutes
+              description: berth explain with the service's name says why.
+
   - name: a right is missing
     interval: 1m
     input_series:

@@ -124,6 +124,10 @@ struct ReportedStatus {
     private func members(of subject: PlanReport.Subject) -> (title: String, pods: [PodKey]) {
         switch subject {
         case .pod(let key): return ("Pod \(key)", [key])
+        case .service(let example):
+            let pods: [PodState] = self.report.snapshot.pods
+            let service: ServiceKey? = pods.first { $0.key == example }?.replica?.service
+            return (service?.title ?? "Pod \(example)", pods.filter { $0.replica?.service == service }.map(\.key))
         case .group(let key):
             let hierarchy = GroupHierarchy(self.report.snapshot.groups)
             let members = self.report.snapshot.pods.filter { $0.group == key || hierarchy.gang(of: $0) == key }

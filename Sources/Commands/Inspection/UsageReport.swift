@@ -2,6 +2,7 @@ import CommandIO
 import GPUUsage
 import PlanReport
 import Primitives
+import SchedulingModel
 
 /// The output of `berth usage`.
 struct UsageReport {
@@ -63,13 +64,21 @@ struct UsageReport {
             "GPUs: \(Self.number(total.hours / hours)) in total, \(Self.number(total.usedHours / hours)) in use "
                 + "on average \(self.periodText(hours: hours)) (\(NumberText.percent(total.use)))"
         ]
+        let replicas: Set<String> = Set(self.usage.services.flatMap(\.workloads))
+        let ready: [String: String] = self.usage.services.reduce(into: [:]) { ready, service in
+            ready[service.row.name] = service.state.map { "\($0.readyCount) of \($0.wantedCount)" } ?? "-"
+        }
         for (title, rows) in [
-            ("NAMESPACE", self.usage.namespaces), ("GANG OR POD", self.usage.workloads), ("POOL", self.usage.pools),
+            ("NAMESPACE", self.usage.namespaces), ("SERVICE", self.usage.services.map(\.row)),
+            ("GANG OR POD", self.usage.workloads.filter { !replicas.contains($0.name) }), ("POOL", self.usage.pools),
         ] where !rows.isEmpty {
+            let areServices: Bool = title == "SERVICE"
             lines += [""]
             lines += TextTable.lines(
-                [title, "GPU-HOURS", "USED", "MEMORY", "$", "$/USED GPU-HOUR"],
-                rows.sorted { ($1.hours, $0.name) < ($0.hours, $1.name) }.map(Self.cells))
+                [title, "GPU-HOURS", "USED", "MEMORY", "$", "$/USED GPU-HOUR"] + (areServices ? ["READY NOW"] : []),
+                rows.sorted { ($1.hours, $0.name) < ($0.hours, $1.name) }.map {
+                    Self.cells($0) + (areServices ? [ready[$0.name] ?? "-"] : [])
+                })
         }
         guard self.usage.goneHours > 0 else { return lines }
         let gone: String = "\(Self.number(self.usage.goneHours)) GPU-hours were on nodes that are gone. "
@@ -121,6 +130,7 @@ struct UsageReport {
             .init("hours", .number(self.usage.hours)), .init("total", .object(Self.members(self.usage.total))),
             .init("namespaces", Self.rows(self.usage.namespaces)),
             .init("workloads", Self.rows(self.usage.workloads)), .init("pools", Self.rows(self.usage.pools)),
+            .init("services", .array(self.usage.services.map(Self.value))),
             .init(
                 "idle",
                 .array(
@@ -134,6 +144,14 @@ struct UsageReport {
                     })),
         ]
         return ReportValue.object(members + self.teamMembers).text(lineDepth: 3) + "\n"
+    }
+
+    private static func value(of service: ClusterUsage.Service) -> ReportValue {
+        let replicas: [ReportValue.Member] = [
+            .init("name", .string(service.row.name)), .init("readyReplicas", .integer(service.state?.readyCount ?? 0)),
+            .init("wantedReplicas", .integer(service.state?.wantedCount ?? 0)),
+        ]
+        return .object(replicas + self.members(service.row))
     }
 
     private static func rows(_ rows: [ClusterUsage.Row]) -> ReportValue {

@@ -23,6 +23,7 @@ extension Controller {
         var report = await self.analysisThread.run { [published] in
             metrics.show(published.plan)
             metrics.showQueue(of: published.plan, atSeconds: published.wallSeconds)
+            metrics.showServices(of: published.snapshot)
             var report = PlanReport(published, settings: settings)
             (report.queued, report.savings) = (queued, savings)
             report.warnOfMissingGates(configuration) { cache.object(.pods, $0) }
@@ -69,6 +70,14 @@ extension Controller {
 }
 
 extension Metrics {
+    fileprivate func showServices(of snapshot: ClusterSnapshot) {
+        var since: [[String]: Double] = [:]
+        for (key, state) in ServiceState.all(in: snapshot) {
+            since[[key.title]] = state.waitingSinceSeconds.map(Double.init)
+        }
+        self.replace(.replicaWaitingSince, by: since)
+    }
+
     fileprivate func showQueue(of plan: Plan, atSeconds now: Int64) {
         var longest: [[String]: Double] = [:]
         var counts: [[String]: Double] = [["latest"]: 0, ["estimate"]: 0, ["unknown"]: 0]

@@ -159,6 +159,9 @@ extension Metrics.Family {
     static let longestWait = Self(
         "berth_queue_longest_wait_seconds", .gauge, labels: ["namespace"],
         "Longest wait of a workload that can start once capacity is free, at the newest plan")
+    static let replicaWaitingSince: Self = Self(
+        "berth_service_waiting_since_seconds", .gauge, labels: ["workload"],
+        "When the oldest replica of a service that has no node was created, in seconds since 1970")
     static let waiting = Self(
         "berth_queue_workloads", .gauge, labels: ["start"],
         "Waiting workloads by what is known about their start: latest, estimate, unknown")

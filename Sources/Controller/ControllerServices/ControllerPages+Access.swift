@@ -37,7 +37,7 @@ extension ControllerPages {
 extension PlanReport.Subject {
     var namespace: String {
         switch self {
-        case .pod(let key): key.namespace
+        case .pod(let key), .service(let key): key.namespace
         case .group(let key): key.namespace
         }
     }

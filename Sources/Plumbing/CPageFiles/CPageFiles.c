@@ -38,6 +38,7 @@ const unsigned char *berth_page_script(void) {
 #embed "../../Reports/PlanPage/Page/chart.js" suffix(,)
 #embed "../../Reports/PlanPage/Page/cost.js" suffix(,)
 #embed "../../Reports/PlanPage/Page/usage.js" suffix(,)
+#embed "../../Reports/PlanPage/Page/services.js" suffix(,)
 #embed "../../Reports/PlanPage/Page/activity.js" suffix(,)
 #embed "../../Reports/PlanPage/Page/theme.js" suffix(,)
 #embed "../../Reports/PlanPage/Page/page.js" suffix(,)

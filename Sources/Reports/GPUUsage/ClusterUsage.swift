@@ -46,6 +46,14 @@ public struct ClusterUsage: Hashable, Sendable {
         package var idleHours: Double?
     }
 
+    package struct Service: Hashable, Sendable {
+        package var row: Row
+        /// Nil if it has no replica now.
+        package var state: ServiceState?
+        /// The names of its `workloads`.
+        package var workloads: Set<String> = []
+    }
+
     public var hours: Double
     public var total: Row
     /// Sorted by name, as are `workloads` and `pools`.
@@ -53,6 +61,8 @@ public struct ClusterUsage: Hashable, Sendable {
     /// Gangs, and pods without a gang.
     public var workloads: [Row]
     public var pools: [Row]
+    /// Sorted by name. Their gangs and pods are also among `workloads`.
+    package var services: [Service] = []
     /// Most expensive first.
     public var idlers: [Idler]
     /// The names of the clusters whose GPUs are in the same Prometheus, and are left out.
@@ -88,6 +98,9 @@ public struct ClusterUsage: Hashable, Sendable {
         let cardsByNode: [String: Set<String>] = Dictionary(grouping: devices, by: \.node).mapValues(Self.presentCards)
         var (namespaces, workloads, pools): ([String: Row], [String: Row], [String: Row]) = ([:], [:], [:])
         var running: [String: [DeviceUsage]] = [:]
+        let states: [ServiceKey: ServiceState] = ServiceState.all(in: snapshot)
+        var services: [ServiceKey: Service] = [:]
+        for (key, state) in states { services[key] = Service(row: Row(name: key.title), state: state) }
         self.total = Row(name: "")
         let pods = devices.map { $0.pod.flatMap(snapshot.podIndex(of:)).map { snapshot.pods[$0] } }
         // Some exporters report their own pod's name as the host. A pod on one of its GPUs shows the node.
@@ -117,6 +130,11 @@ public struct ClusterUsage: Hashable, Sendable {
             namespaces[key.namespace, default: Row(name: key.namespace)].add(device, dollarsPerHour: price)
             let name = pod.flatMap(hierarchy.gang(of:))?.description ?? "\(key)"
             workloads[name, default: Row(name: name)].add(device, dollarsPerHour: price)
+            if let service = pod == nil ? ServiceKey(ofGone: key, among: states) : pod?.replica?.service {
+                services[service, default: Service(row: Row(name: service.title))].row.add(
+                    device, dollarsPerHour: price)
+                services[service]?.workloads.insert(name)
+            }
             if let pod, pod.node != nil, !pod.isTerminating {
                 running[name, default: []].append(device)
             }
@@ -130,6 +148,7 @@ public struct ClusterUsage: Hashable, Sendable {
         self.namespaces = namespaces.values.sorted { $0.name < $1.name }
         self.workloads = workloads.values.sorted { $0.name < $1.name }
         self.pools = pools.values.sorted { $0.name < $1.name }
+        self.services = services.values.sorted { $0.row.name < $1.row.name }
         self.idlers = self.workloads.compactMap { row in
             guard let holding = running[row.name].map(Holding.init) else { return nil }
             let (count, idleHours) = (holding.gpuCount, holding.idleHours.flatMap { $0 >= 1 ? $0 : nil })

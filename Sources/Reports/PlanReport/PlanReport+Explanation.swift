@@ -9,8 +9,9 @@ extension PlanReport {
     private func lines(about subject: Subject, _ style: TableStyle) -> [String] {
         let lines =
             switch subject {
-            case .pod(let key):
-                self.explainPod(key, style) + self.impairment(of: self.gang(ofMember: key), style)
+            case .pod(let key), .service(let key):
+                self.serviceHeading(of: subject, style) + self.explainPod(key, style)
+                    + self.impairment(of: self.gang(ofMember: key), style)
                     + self.stuckLines(style) { $0.key == key } + self.idleLines(style) { $0.pods.contains(key) }
                     + self.moveLines { $0.key == key }
             case .group(let key):
@@ -26,6 +27,14 @@ extension PlanReport {
                 onlyReplica,
             ])
         return (warnings.isEmpty ? [] : warnings + [""]) + lines
+    }
+
+    /// Empty unless the subject is a service with devices.
+    private func serviceHeading(of subject: Subject, _ style: TableStyle) -> [String] {
+        guard case .service(let example) = subject, let service = self.pod(example)?.replica?.service,
+            let line = self.serviceLines(self.paidMachines()).first(where: { $0.key == service })
+        else { return [] }
+        return line.lines(style) + [""]
     }
 
     /// The first lines of an explanation. For work that waits for its turn they say when it starts.

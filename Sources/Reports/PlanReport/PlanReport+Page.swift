@@ -110,25 +110,35 @@ extension PlanReport {
     private func holders(_ positions: [NodeName: Int], _ nodes: [NodeState]) -> [ReportValue] {
         let held = self.snapshot.heldDevices()
         var holders: [ReportValue] = []
+        let lender: Int32 =
+            self.snapshot.pods.lazy.filter { $0.replica != nil && $0.usesDevices }.map(\.priority).max() ?? .min
+        let borrowers: Set<String> = Set(self.plan.shares.filter { $0.borrowed > 0 }.map(\.owner))
+        func role(of pod: PodState) -> [ReportValue.Member] {
+            if let service = pod.replica?.service { return [.init("service", .string(service.title))] }
+            let isLent: Bool =
+                pod.isEvictable && pod.priority < lender
+                || pod.mustReturnLoan && lender > .min && borrowers.contains(self.queuePolicy.owner(of: pod))
+            return isLent ? [.init("isLent", .bool(true))] : []
+        }
         let claiming = self.snapshot.pods.indices.filter { !self.snapshot.pods[$0].claimedDevices.isEmpty }
         for index in Set(held.keys).union(claiming).sorted() {
             let pod = self.snapshot.pods[index]
             guard let name = pod.node, let node = positions[name] else { continue }
             var place = Assignment(pod: pod.key, node: name, devices: held[index] ?? [], rank: pod.rank)
             place.claimedDevices = pod.claimedDevices
-            holders.append(self.value(of: pod, place, nodes[node], node, starts: false))
+            holders.append(.object(self.members(of: pod, place, nodes[node], node, starts: false) + role(of: pod)))
         }
         for assignment in self.plan.assignments
         where !assignment.devices.isEmpty || !assignment.claimedDevices.isEmpty {
             guard let node = positions[assignment.node], let pod = self.pod(assignment.pod) else { continue }
-            holders.append(self.value(of: pod, assignment, nodes[node], node, starts: true))
+            holders.append(.object(self.members(of: pod, assignment, nodes[node], node, starts: true) + role(of: pod)))
         }
         return holders
     }
 
-    private func value(
+    private func members(
         of pod: PodState, _ held: Assignment, _ node: NodeState, _ position: Int, starts: Bool
-    ) -> ReportValue {
+    ) -> [ReportValue.Member] {
         var places = held.devices.compactMap { device in
             node.devicePools.firstIndex { $0.resource == device.resource }
                 .map { ReportValue.array([.integer($0), .integer(device.index)]) }
@@ -136,7 +146,7 @@ extension PlanReport {
         if !held.claimedDevices.isEmpty, let cards = ClaimedCards(node) {
             places += cards.places(of: held.claimedDevices, pool: node.devicePools.count)
         }
-        return .object([
+        return [
             .init("pod", .string(pod.key.description)),
             .init("group", .optional(self.topLevelGroup(of: pod.key)?.description)),
             .init("rank", .optional(held.rank.map(Int64.init))),
@@ -144,7 +154,7 @@ extension PlanReport {
             .init("devices", .array(places)),
             .init("starts", .bool(starts)),
             .init("created", .integer(pod.creationSeconds)),
-        ])
+        ]
     }
 
     /// The number of GPUs that each pending pod requests. Pods that request none are left out.

@@ -101,11 +101,3 @@ extension PlanReport {
             code: code, message: message(AmountText.list(found.map { "\($0) (\($1))" })), objects: found.map(\.title))
     }
 }
-
-extension ServiceKey {
-    /// For example `Deployment ml/chat`.
-    var title: String {
-        let parts = self.name.split(separator: "/", maxSplits: 1)
-        return (parts.dropLast() + ["\(self.namespace)/\(parts.last ?? "")"]).joined(separator: " ")
-    }
-}

@@ -2,15 +2,17 @@ public import SchedulingModel
 
 /// Finds the pod or gang that a user names.
 extension PlanReport {
-    /// A pod or gang for `--explain`.
+    /// A pod, gang or service for `--explain`.
     public enum Subject: Hashable, Sendable {
         case pod(PodKey)
         case group(PodGroupKey)
+        /// - Parameter example: One of its pods, if possible one that stays pending.
+        case service(example: PodKey)
 
         /// `namespace/name`.
         public var name: String {
             switch self {
-            case .pod(let key): key.description
+            case .pod(let key), .service(let key): key.description
             case .group(let key): key.description
             }
         }
@@ -101,7 +103,8 @@ extension PlanReport {
 
     /// - Parameter services: Each as `Kind/name`.
     private func replica(in namespace: String, of services: [String]) -> Subject? {
-        self.representative(in: namespace) { services.contains($0.replica?.service.name ?? "") }
+        let example: Subject? = self.representative(in: namespace) { services.contains($0.replica?.service.name ?? "") }
+        return if case .pod(let key)? = example { .service(example: key) } else { nil }
     }
 
     /// A workload whose pods are no gang is explained by one of them, if possible one that stays pending.

@@ -82,6 +82,12 @@ groups:
         annotations:
           summary: A workload in {{ $labels.namespace }} has waited for GPUs for more than two days
           description: berth queue shows who is ahead of it, and which nodes it has reserved.
+      - alert: ReplicaWaits
+        expr: time() - max by (workload) (berth_service_waiting_since_seconds) > 300
+        labels: {severity: warning}
+        annotations:
+          summary: A replica of {{ $labels.workload }} has waited for a node for more than five minutes
+          description: berth explain with the service's name says why.
       - alert: GangStalled
         expr: max by (gang, faulty_node) (berth_impaired_gang_gpus{reason="GangStalled"})
         for: 2m

@@ -51,7 +51,7 @@ extension PlanReport {
         self.atSeconds = published.wallSeconds
         self.moveObstacles = published.moveObstacles
         self.podsWithoutDestination = published.podsWithoutDestination
-        self.warnings = self.healthWarnings + self.nodeEndWarnings + self.driftWarnings
+        self.warnings = self.healthWarnings + self.nodeEndWarnings + self.driftWarnings + self.mixedModelWarnings
         self.keptNodes = published.keptNodes
         self.startingNodes = published.startingNodes
         self.unbound = published.unbound

@@ -1,4 +1,4 @@
-import SchedulingModel
+package import SchedulingModel
 
 /// Moves single members of a placed gang, for the wishes that one set of nodes for all cannot meet: rules about siblings,
 /// the wishes of a launcher, and preferred nodes that hold only a part of the gang.
@@ -46,11 +46,7 @@ extension GangSearch {
     /// Nil if the member has no reason to move, or is tied to other pods by a claim or a volume.
     private func standing(of pod: Int, on node: Int, _ state: inout SolverState) -> Standing? {
         let (member, shape): (PodState, Int) = (state.snapshot.pods[pod], state.shape(of: pod))
-        let sharesNetwork: Bool =
-            member.usesHostNetwork
-            && state.pods(on: node).contains {
-                $0 != pod && state.groups.topGroupByPod[$0] == self.top && state.snapshot.pods[$0].usesHostNetwork
-            }
+        let sharesNetwork: Bool = state.sharesNetwork(pod, on: node)
         let isEndangeredHead: Bool =
             !member.usesDevices && member.stopCost.ownCause.kind == .ends
             && state.lastingNodes(for: CollectionOfOne(pod))?.contains(node) == false
@@ -114,7 +110,35 @@ extension GangSearch {
 }
 
 extension SolverState {
-    fileprivate mutating func nodes(around node: Int, on axis: TopologyAxis) -> NodeBitset {
+    /// Whether the members state wishes, or use the host's network.
+    package mutating func membersHaveWishes(_ members: [Int]) -> Bool {
+        members.contains { pod in
+            guard self.isPlaceable(pod), case let shape = self.shape(of: pod) else { return false }
+            return self.classes.rules[shape].hasPreferences || self.snapshot.pods[pod].usesHostNetwork
+        }
+    }
+
+    /// How well the members' nodes meet those wishes. More is better.
+    package mutating func satisfaction(of members: [Int]) -> (stated: Int, ownNetworks: Int) {
+        var sums: (stated: Int, ownNetworks: Int) = (0, 0)
+        for pod in members {
+            guard let node = self.node(of: pod) else { continue }
+            let preferences: NodePreferences = NodePreferences(self.snapshot.pods[pod].constraints)
+            sums.stated += preferences.measures(of: [node], for: pod, &self).reduce(0) { $0 + $1.weight * $1.values[0] }
+            if !self.sharesNetwork(pod, on: node) { sums.ownNetworks += 1 }
+        }
+        return sums
+    }
+
+    fileprivate func sharesNetwork(_ member: Int, on node: Int) -> Bool {
+        self.snapshot.pods[member].usesHostNetwork
+            && self.pods(on: node).contains {
+                $0 != member && self.groups.topGroupByPod[$0] == self.groups.topGroupByPod[member]
+                    && self.snapshot.pods[$0].usesHostNetwork
+            }
+    }
+
+    package mutating func nodes(around node: Int, on axis: TopologyAxis) -> NodeBitset {
         let domains: [Int32] = self.domainNumbers(axis)
         return NodeBitset(capacity: self.nodeCount) { domains[$0] == domains[node] }
     }

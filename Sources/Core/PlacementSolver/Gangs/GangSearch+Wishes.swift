@@ -34,7 +34,7 @@ extension GangSearch {
             return self.place(self.top, in: nodes, &state)
         }
         var nodes: NodeBitset = allowed
-        Wishes(of: placed, present: used, &state).narrow(&nodes, &state) { offer, state in
+        Wishes(ofGang: placed, present: used, &state).narrow(&nodes, &state) { offer, state in
             if used.allSatisfy(offer.nodes.contains) { return true }
             let old: Merit = merit ?? self.merit(&state)
             (merit, isBooked) = (old, false)

@@ -188,7 +188,7 @@ extension SolverState {
         return .noRoom
     }
 
-    func isPlaceable(_ pod: Int) -> Bool {
+    package func isPlaceable(_ pod: Int) -> Bool {
         self.occupancy.places.nodeByPod[pod] < 0 && self.snapshot.pods[pod].schedulingPhase == .pending
     }
 

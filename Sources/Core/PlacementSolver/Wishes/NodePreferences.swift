@@ -13,12 +13,13 @@ struct NodePreferences {
         return nodes.indices.map { index in scaled.reduce(0) { $0 + $1.0 * $1.1[index] } }
     }
 
-    /// The four preferences before they are scaled, with one value per node. More is better.
+    /// The four preferences before they are scaled, with one value per node. More is better. A taint, and a pod in a spread's domain,
+    /// count as much as the highest weight of an affinity.
     func measures(of nodes: [Int], for pod: Int, _ state: inout SolverState) -> [(weight: Int, values: [Int])] {
         [
-            (3, nodes.map { -self.softTaintCount(of: state.snapshot.nodes[$0]) }),
+            (3, nodes.map { -100 * self.softTaintCount(of: state.snapshot.nodes[$0]) }),
             (2, nodes.map { self.constraints.affinityWeight(of: state.snapshot.nodes[$0]) }),
-            (2, self.spreadCounts(around: nodes, for: pod, &state).map { -$0 }),
+            (2, self.spreadCounts(around: nodes, for: pod, &state).map { -100 * $0 }),
             (2, self.podAffinityWeights(around: nodes, &state)),
         ]
     }

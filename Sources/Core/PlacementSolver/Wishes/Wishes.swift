@@ -17,17 +17,22 @@ package struct Wishes {
         (self.lead, self.shape, self.gang, self.present, self.takesFreeNode) = (pod, shape, [], present, true)
     }
 
-    /// The wishes of a gang, or of a pod that preempts.
+    /// The wishes of a pod that preempts.
+    package init(ofPreemptor pod: Int, present: [Int], _ state: inout SolverState) {
+        (self.lead, self.shape) = (pod, state.shape(of: pod))
+        (self.gang, self.present, self.takesFreeNode) = ([], present, false)
+    }
+
+    /// The wishes of members that look for nodes together.
     ///
-    /// - Precondition: There is a pod.
-    package init(of pods: [Int], present: [Int], _ state: inout SolverState) {
+    /// - Precondition: There is a member.
+    package init(ofGang pods: [Int], present: [Int], _ state: inout SolverState) {
         let shapes: [Int] = pods.map { state.shape(of: $0) }
         var devices: [Int: Int] = [:]
         for (pod, shape) in zip(pods, shapes) { devices[shape, default: 0] += state.snapshot.pods[pod].deviceCount }
         let lead: Int = pods.indices.max { devices[shapes[$0], default: 0] < devices[shapes[$1], default: 0] } ?? 0
         (self.lead, self.shape) = (pods[lead], shapes[lead])
-        self.gang = state.groups.topGroupByPod[self.lead] >= 0 ? pods : []
-        (self.present, self.takesFreeNode) = (present, false)
+        (self.gang, self.present, self.takesFreeNode) = (pods, present, false)
     }
 
     /// A set of nodes that the work would rather use.

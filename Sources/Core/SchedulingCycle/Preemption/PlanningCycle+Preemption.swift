@@ -134,7 +134,12 @@ extension PlanningCycle {
     mutating func search(
         for subject: DemandUnit.Subject, on nodes: NodeBitset?, under rule: EvictionRule
     ) -> PreemptionSearch {
-        if case .pod = subject, self.preemption.bounds[rule.givesNotice] == nil {
+        let needsBounds: Bool =
+            switch subject {
+            case .pod: true
+            case .group(let top): self.state.membersHaveWishes(self.state.groups.pods(below: top))
+            }
+        if needsBounds, self.preemption.bounds[rule.givesNotice] == nil {
             self.preemption.bounds[rule.givesNotice] = self.memory.victimBounds.ranks(
                 in: self.state, self.rules, withNotice: rule.givesNotice)
         }

@@ -16,11 +16,11 @@ struct PreemptionSearch {
         var limitReached = false
     }
 
-    let subject: DemandUnit.Subject
+    var subject: DemandUnit.Subject
     /// The nodes that the subject may use; nil for all.
     var nodes: NodeBitset?
     let victims: VictimUnits
-    /// Only for a single pod.
+    /// Only for a single pod, and for a gang whose members have wishes of their own.
     let bounds: [VictimBounds.Rank]
     let rule: EvictionRule
     var ledger: EvictionLedger

@@ -17,9 +17,13 @@ public struct NodePrices: Sendable {
         guard let type = node.labels["node.kubernetes.io/instance-type"] else { return nil }
         let terms = NodeState.isSpot(node.labels) ? CapacityType.spot : .onDemand
         let zone = node.labels["topology.kubernetes.io/zone"] ?? ""
-        let own =
+        func price(_ terms: CapacityType) -> Int64? {
             self.prices[OfferingKey(instanceType: type, zone: zone, capacityType: terms)]
-            ?? self.prices.filter { $0.key.instanceType == type && $0.key.capacityType == terms }.values.max()
+                ?? self.prices.filter { $0.key.instanceType == type && $0.key.capacityType == terms }.values.max()
+        }
+        // A reservation without a price of its own costs nothing more to use, but it is not free.
+        let reserved: Int64? = node.labels["karpenter.sh/capacity-type"] == "reserved" ? price(.reserved) : nil
+        let own: Int64? = reserved.flatMap { $0 > 0 ? $0 : nil } ?? price(terms)
         let listed = InstanceCatalog.machines[type]?.prices
         return (own ?? listed?[terms] ?? listed?[.onDemand]).map { Double($0) / 1e6 }
     }

@@ -42,6 +42,7 @@ function drawHeadline(page, headline, strip) {
 /** One segment for each coloured team, whose label selects it, and one for the other GPUs in use. */
 function usedSegments(page, inUse) {
   const { colouredTeams: teams, selection } = page;
+  if (!teams.length) return roleSegments(page.cluster, inUse);
   const rest = Math.round(teams.reduce((rest, team) => rest - team.gpus, inUse));
   const segments = teams.map(({ name, gpus, colour }) => {
     const isSelected = selection?.kind === 'team' && selection.name === name;
@@ -49,7 +50,20 @@ function usedSegments(page, inUse) {
     const attributes = { type: 'button', 'data-key': `team ${name}`, 'aria-pressed': String(isSelected), onclick };
     return [gpus, `background:var(--team-${colour})`, element('button', attributes, `${gpus < 0.5 ? '<1' : number(gpus)} ${name}`)];
   });
-  return [...segments, [rest, 'background:var(--used)', `${number(rest)} ${teams.length ? 'other teams' : 'in use'}`]];
+  return [...segments, [rest, 'background:var(--used)', `${number(rest)} other teams`]];
+}
+
+/** The GPUs that serve, those that a service could take from jobs, and the others in use. A shared GPU counts once. */
+function roleSegments(cluster, inUse) {
+  const running = cluster.nodes.flatMap(node => node.cells).map(cell => cell.holders.filter(pod => !pod.starts));
+  const serving = Math.min(inUse, running.filter(pods => pods.some(pod => pod.service)).length);
+  const lent = Math.min(inUse - serving, running.filter(pods => pods.length && pods.every(pod => pod.isLent)).length);
+  const rest = inUse - serving - lent;
+  return [
+    [serving, 'background:var(--serving)', `${number(serving)} serving`],
+    [lent, 'background:var(--lent)', `${number(lent)} lent to jobs`],
+    [rest, 'background:var(--used)', `${number(rest)} ${rest < inUse ? 'other work' : 'in use'}`],
+  ];
 }
 
 /** What the plan does with the unused GPUs. */

@@ -166,7 +166,7 @@ class NodePainter {
   #podBox(pod, x, y, width, continues) {
     const { pen, colours, marks, cellHeight, named } = this;
     const middle = y + cellHeight / 2;
-    const name = lastPart(pod.name);
+    const name = lastPart(pod.service ?? pod.name);
     if (marks.removed.has(pod)) {
       pen.box(x, y, width, cellHeight, { fill: colours.page });
       pen.hatch(x + 1, y + 1, width - 2, cellHeight - 2, Palette.mix(colours.need, colours.page, 0.5));

@@ -1,4 +1,4 @@
-// The views that take the place of the map: cost, teams and activity. Each has a tab with its answer in one line.
+// The views that take the place of the map: cost, teams, services and activity. Each has a tab with its answer in one line.
 
 /** The rows of a table or list that are shown at first. */
 const ROWS_SHOWN = 12;
@@ -65,6 +65,7 @@ function drawPanels(page, tabs, container) {
     map: { answer: count(page.cluster.nodes.length, 'node') },
     cost: { answer: costAnswer(page.source), draw: costPanel },
     teams: { answer: teamsAnswer(page.source), draw: teamsPanel },
+    services: { answer: servicesAnswer(page.source), draw: servicesPanel },
     activity: { answer: activityAnswer(page.source), draw: activityPanel },
   };
   const isAvailable = page.view === 'list' ? window.innerWidth <= 760 : views[page.view]?.answer;

@@ -16,6 +16,8 @@ class Palette {
       'free-tone',
       'used',
       'used-ink',
+      'serving',
+      'lent',
       'plan',
       'plan-ink',
       'need',
@@ -31,7 +33,9 @@ class Palette {
   }
 
   ofPod(pod) {
-    return pod.starts ? this.plan : this.ofTeam(pod.team);
+    if (pod.starts) return this.plan;
+    if (this.teams.size) return this.ofTeam(pod.team);
+    return pod.service ? this.serving : pod.isLent ? this.lent : this.used;
   }
 
   static mix(colour, other, share) {

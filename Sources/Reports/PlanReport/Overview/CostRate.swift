@@ -16,6 +16,11 @@ package struct CostRate: Sendable {
 
     package fileprivate(set) var gpus: Double = 0
     package fileprivate(set) var usdPerHour: Double = 0
+
+    mutating func add(_ share: GPUShare, of machine: NodeMachine?) {
+        self.gpus += share.gpus
+        self.usdPerHour += share.fraction * (machine?.dollarsPerHour ?? 0)
+    }
 }
 
 extension PlanReport {
@@ -33,8 +38,8 @@ extension PlanReport {
         return rates
     }
 
-    /// The same without the machines that have no node yet.
-    func costRates(_ machines: [NodeName: NodeMachine]) -> [CostRate.Payer: CostRate] {
+    /// Passes each pod that holds GPUs, with its part of its node.
+    func forEachHolder(_ visit: (PodState, NodeName, GPUShare) -> Void) {
         var claimants: [NodeName: [Int: Int]] = [:]
         for pod in self.snapshot.pods where !pod.claimedDevices.isEmpty {
             guard let name = pod.node, let node = self.node(name) else { continue }
@@ -42,16 +47,21 @@ extension PlanReport {
                 claimants[name, default: [:]][card, default: 0] += 1
             }
         }
-        var rates: [CostRate.Payer: CostRate] = [:]
-        var heldFractions: [NodeName: Double] = [:]
         for pod in self.snapshot.pods where pod.standIn == nil && (pod.deviceCount > 0 || !pod.claimedDevices.isEmpty) {
             guard let name = pod.node, let node = self.node(name) else { continue }
             let share: GPUShare = GPUShare(of: pod, on: node, claimants: claimants[name] ?? [:])
-            guard share.gpus > 0 else { continue }
+            if share.gpus > 0 { visit(pod, name, share) }
+        }
+    }
+
+    /// `costRates` without the machines that have no node yet.
+    func costRates(_ machines: [NodeName: NodeMachine]) -> [CostRate.Payer: CostRate] {
+        var rates: [CostRate.Payer: CostRate] = [:]
+        var heldFractions: [NodeName: Double] = [:]
+        self.forEachHolder { pod, name, share in
             var payer: CostRate.Payer = CostRate.Payer(of: machines[name])
             (payer.team, payer.namespace) = (self.queuePolicy.owner(of: pod), pod.key.namespace)
-            rates[payer, default: CostRate()].gpus += share.gpus
-            rates[payer, default: CostRate()].usdPerHour += share.fraction * (machines[name]?.dollarsPerHour ?? 0)
+            rates[payer, default: CostRate()].add(share, of: machines[name])
             heldFractions[name, default: 0] += share.fraction
         }
         for node in self.snapshot.nodes {

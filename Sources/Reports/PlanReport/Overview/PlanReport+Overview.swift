@@ -20,6 +20,7 @@ extension PlanReport {
         }
         return [
             .init("bill", .array(self.billLines(machines, orders))), .init("teams", .array(self.teamLines(machines))),
+            .init("services", .array(self.serviceLines(machines).map(\.value))),
             .init("transitions", .array(transitions)), .init("orders", .array(orders.map(\.value))),
             .init("operations", self.operations?.value ?? .null),
         ]

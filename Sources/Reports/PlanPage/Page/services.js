@@ -1,0 +1,34 @@
+// "Do my models serve?": each service with its replicas, its GPUs and its cost.
+
+const missingReplicas = service => service.wantedReplicas - service.readyReplicas;
+
+function servicesAnswer({ services }) {
+  if (!services?.length) return null;
+  const short = services.filter(missingReplicas).length;
+  return short ? `${number(short)} of ${number(services.length)} ${short === 1 ? 'lacks' : 'lack'} replicas` : `${number(services.length)} ready`;
+}
+
+function servicesPanel(page) {
+  const services = page.source.services.slice().sort((a, b) => missingReplicas(b) - missingReplicas(a) || b.gpus - a.gpus);
+  const columns = [
+    { title: 'Service', cell: service => service.name },
+    {
+      title: 'Ready',
+      cell: service => [
+        `${number(service.readyReplicas)} of ${number(service.wantedReplicas)}`,
+        service.waitingReplicas ? element('small', {}, `${number(service.waitingReplicas)} without a node`) : null,
+      ],
+    },
+    { title: 'Nodes', look: 'wide', cell: service => number(service.nodes) },
+    { title: 'GPUs', cell: service => decimal(service.gpus) },
+    services.some(service => service.usdPerHour) && { title: 'An hour', cell: service => money(service.usdPerHour) },
+  ];
+  return [
+    panelSection(
+      'Services',
+      number(services.length),
+      firstRows(page, 'services', services, rows => panelTable(columns, rows)),
+      remark('A service pays for the part of each node’s GPUs that its replicas hold.'),
+    ),
+  ];
+}
