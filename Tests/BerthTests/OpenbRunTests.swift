@@ -1,3 +1,4 @@
+import CapacityPlanner
 import ClusterImport
 import ControlLoop
 import Foundation
@@ -50,7 +51,10 @@ struct OpenbRunTests {
 
     @Test("the replay has the controller's default settings")
     func defaultSettings() {
-        #expect(ControlLoopConfiguration(BerthConfiguration()).ofController == .controllerDefaults)
+        var expected = ControlLoopConfiguration.controllerDefaults
+        // The default settings discover their pools. A replay writes its own.
+        expected.interruptions.triesSpotOnce = true
+        #expect(ControlLoopConfiguration(BerthConfiguration()).ofController == expected)
     }
 
     @Test(

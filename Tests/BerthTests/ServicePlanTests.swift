@@ -98,7 +98,7 @@ struct ServicePlanTests {
                 Plan.object(
                     "apps/v1/Deployment", "chat", "replicas: 3, selector: {matchLabels: {a: b}}, template: {\(pod)}")
             ],
-            configuration: "pools: [{name: gpu, instanceTypes: [g5.48xlarge], zones: [us-east-1a]}]")
+            configuration: "pools: [{name: gpu, instanceTypes: [g5.48xlarge], zones: [us-east-1a], maxNodes: 1}]")
         #expect(plan.table.contains(message), "\(plan.table)")
     }
 

@@ -12,7 +12,7 @@ struct WishTests {
         affinity: {podAntiAffinity: {preferredDuringSchedulingIgnoredDuringExecution:
           [{weight: 1, podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: x}}}}]}},
         """
-    private static let racks = "topology: {levels: [rack]}"
+    private static let racks = "topology: {levels: [{name: rack, labelKey: rack}]}"
 
     private static func warm(_ name: String, gigabytes: Int, labels: String = "") -> String {
         """
@@ -29,7 +29,7 @@ struct WishTests {
     private static func gang(_ count: Int, gpus: Int, notes: String = "", spec: String = "") -> [String] {
         (0..<count).map {
             Plan.object(
-                "v1/Pod", "m\($0)",
+                "v1/Pod", "m\($0)", isExported: true,
                 metadata:
                     "labels: {app: x}, annotations: {berth.dev/pod-group: g, berth.dev/min-member: '\(count)', \(notes)}",
                 spec + Plan.containers(gpus: gpus, image: "big"))
@@ -131,6 +131,23 @@ struct WishTests {
         #expect(Self.nodes(of: Plan(nodes + (0..<2).map { Self.replica($0) })) == ["a", "a"])
     }
 
+    @Test("a second node is not the one that a larger pod of the same plan needs", arguments: [["b"], ["b", "c"]])
+    func secondNodeYields(empty: [String]) {
+        let first = Plan.pod("chat-9", on: "a", gpus: 1, owner: "ReplicaSet/chat-v1", labels: "pod-template-hash: v1")
+        let pods = [first, Self.replica(0, spec: "priority: 9,"), Plan.pod("large", on: nil, gpus: 8)]
+        let plan = Plan((["a"] + empty).map { Plan.node($0) } + pods)
+        #expect(plan.pending.isEmpty && (plan.placed["chat-0"] == "a") == (empty.count == 1))
+    }
+
+    @Test("the groups of a LeaderWorkerSet take two nodes")
+    func groups() {
+        let template = "workerTemplate: {spec: {\(Plan.containers(gpus: 2))}}"
+        let set = Plan.object(
+            "leaderworkerset.x-k8s.io/v1/LeaderWorkerSet", "chat",
+            "replicas: 2, leaderWorkerTemplate: {size: 2, \(template)}")
+        #expect(Self.nodes(of: Plan(["a", "b", "c"].map { Plan.node($0) } + [set])) == ["a", "a", "b", "b"])
+    }
+
     // MARK: Preemption
 
     @Test(
@@ -147,7 +164,8 @@ struct WishTests {
         "members that preempt keep apart if the victims are alike",
         arguments: [Self.prefersApart, "hostNetwork: true,"])
     func preemptingGang(spec: String) {
-        let running = ["a", "b"].flatMap { (node: String) in (0..<2).map { Plan.pod("\(node)\($0)", on: node, gpus: 1) } }
+        let running = ["a", "b"].flatMap { (node: String) in (0..<2).map { Plan.pod("\(node)\($0)", on: node, gpus: 1) }
+        }
         let plan = Plan(
             ["a", "b"].map { Plan.node($0, gpus: 2) } + running + Self.gang(2, gpus: 1, spec: "priority: 9, " + spec))
         #expect(plan.table.contains("default/a") && plan.table.contains("default/b"), "\(plan.table)")
@@ -155,14 +173,11 @@ struct WishTests {
 
     // MARK: Waiting work
 
-    @Test(
-        "a small pod leaves the only large node to a pod that has waited for it", arguments: [(5, "big"), (15, "mid")])
-    func neededNode(waited: Int64, node: String) {
-        let large = Plan.object(
-            "v1/Pod", "large", isExported: true, metadata: "creationTimestamp: '1970-01-02T00:00:00Z'",
-            Plan.containers(gpus: 8))
-        let objects = [Plan.node("big"), Plan.node("mid", gpus: 4), Plan.pod("x", on: "big", gpus: 1), large]
-        let plan = Plan(objects + [Plan.pod("small", on: nil, gpus: 1)], atSeconds: 86_400 + waited)
-        #expect(plan.placed == ["small": node])
+    @Test("a small pod leaves the only large node to a pod that waits for it", arguments: [(6, "big"), (8, "mid")])
+    func neededNode(gpus: Int, node: String) {
+        let nodes = [Plan.node("big", gpus: 9), Plan.node("mid", gpus: 4), Plan.pod("x", on: "big", gpus: 2)]
+        let plan = Plan(
+            nodes + [Plan.pod("large", on: nil, gpus: gpus), Plan.pod("small", on: nil, gpus: 1, spec: "priority: 1,")])
+        #expect(plan.placed["small"] == node)
     }
 }

@@ -101,7 +101,7 @@ struct BillTests {
     func unknownPreference(isOlder: Bool) throws {
         var story = Story(.a, .b)
         for node in ["a", "b"] {
-            var pod = PodState.replica("on-\(node)")
+            var pod = PodState.replica("on-\(node)", of: node)
             if isOlder { pod.stopCost = StopCost(.unstated) }
             story.add(pod, at: 100, bound: (node, 100), end: 3700)
         }
@@ -123,7 +123,7 @@ struct BillTests {
         let labels = isKarpenter ? ["karpenter.sh/nodepool": "gpus"] : [:]
         var story = Story(.machine("a", labels: labels), .machine("b", labels: labels))
         story.settings.pools = [.gpus]
-        for node in ["a", "b"] { story.add(.replica("on-\(node)"), at: 0, bound: (node, 0)) }
+        for node in ["a", "b"] { story.add(.replica("on-\(node)", of: node), at: 0, bound: (node, 0)) }
         let comparison = try story.comparison(until: 2 * Self.hour)
         if isKarpenter {
             #expect(comparison["billOnDemandUSD"] == [32, 16] && comparison["longestWaitSeconds"] == [0, 0])

@@ -41,8 +41,10 @@ struct ConsolidationMemoryTests {
     }
 
     /// The spot node m2 was bought to replace m1. Each has two GPUs for claims.
-    private static func replacingClaimableNode(pods: [ObservedPod]) -> CapacityWorld {
-        let claims = [Self.claim("m1", CapacityWorld.onDemand), Self.claim("m2", CapacityWorld.spot, replaces: "m1")]
+    private static func replacingClaimableNode(
+        pods: [ObservedPod], by offering: OfferingKey = CapacityWorld.spot
+    ) -> CapacityWorld {
+        let claims = [Self.claim("m1", CapacityWorld.onDemand), Self.claim("m2", offering, replaces: "m1")]
         return CapacityWorld(
             nodes: ["m1", "m2"].map { Self.claimableNode($0) }, pods: pods, claims: claims,
             machines: claims.map { .init(id: $0.machines[0].id, offering: $0.offering, token: $0.token) })
@@ -70,7 +72,7 @@ struct ConsolidationMemoryTests {
             state.replica = Replica(service: ServiceKey(namespace: "ml", name: "Deployment/web"), isReady: true)
             return ObservedPod(state: state, uid: state.key.name, version: 1, mechanism: .binding)
         }
-        var world = Self.replacingClaimableNode(pods: pods)
+        var world = Self.replacingClaimableNode(pods: pods, by: CapacityWorld.onDemand)
         world.pass(70_000)
         #expect(world.briefs.contains("taint m1 berth.dev/interruption") == !isShared, "\(world.briefs)")
     }

@@ -58,8 +58,9 @@ struct ServiceTurnTests {
         return names
     }
 
-    private static func expectTurns(_ names: [String], to node: String, in world: inout CapacityWorld) {
-        for name in names {
+    private static func expectTurns(_ names: [String], to nodes: String..., in world: inout CapacityWorld) {
+        for (turn, name) in names.enumerated() {
+            let node = nodes[turn % nodes.count]
             #expect(Self.evicted(in: &world, after: 3) == [name])
             world.apply(.podChanged(Self.replica("\(name)2", on: node, isReady: false)))
             #expect(Self.evicted(in: &world, after: 12).isEmpty)
@@ -74,26 +75,30 @@ struct ServiceTurnTests {
         Self.expectTurns(["a", "b", "c"], to: "m2", in: &world)
     }
 
-    @Test("a service returns to spot in turns")
+    @Test("a service returns to two spot machines, in turns")
     func backToSpot() {
         let claim = LaunchClaim(
             token: "t-old", pool: "gpus", offering: CapacityWorld.onDemand, count: 1, sinceMillis: 999_990_000,
             phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
+        var pool = CapacityWorld.pool()
+        pool.offerings[0].pricePerHourMicroUSD /= 4
         var world = CapacityWorld(
             nodes: [CapacityWorld.node("m1")], pods: ["a", "b", "c"].map { Self.replica($0, on: "m1") },
-            claims: [claim],
+            pool: pool, claims: [claim],
             machines: [.init(id: MachineID("m1"), offering: claim.offering, token: claim.token)])
         world.write()
-        world.launch(.launched([MachineID("s1")]))
+        world.launch(.launched([MachineID("s1"), MachineID("s2")]))
         world.write()
-        world.join("s1")
-        world.write()
+        for name in ["s1", "s2"] {
+            world.join(name)
+            world.write()
+        }
         for action in world.asked {
             guard case .taint(_, let taint, true) = action.kind else { continue }
             world.answer(action, .succeeded)
             world.join("m1", taints: [taint])
         }
-        Self.expectTurns(["a", "b", "c"], to: "s1", in: &world)
+        Self.expectTurns(["a", "b", "c"], to: "s1", "s2", in: &world)
     }
 
     @Test("replicas for which two machines were bought wait a minute for the second", arguments: [true, false])
@@ -130,7 +135,7 @@ struct ServiceTurnTests {
 
     @Test("a move goes on after its service has scaled in")
     func scaleIn() {
-        let extra = Self.replica("x", on: "m2")
+        let extra = Self.replica("x", on: "m2", gpus: 0)
         var world = Self.consolidation(["a", "b"].map { Self.replica($0, on: "m1") } + [extra], wanted: 3)
         world.loop.receive(OwnerUpdate([Self.owner: OwnerState(uid: "u", wantedPods: 2)]), atMillis: 0)
         world.apply(.podRemoved(extra.state.key, uid: extra.uid))
@@ -139,7 +144,7 @@ struct ServiceTurnTests {
 
     @Test("the last successor is named if it never gets ready")
     func lastTurnStalls() {
-        var world = Self.consolidation([Self.replica("a", on: "m1"), Self.replica("b", on: "m2")])
+        var world = Self.consolidation([Self.replica("a", on: "m1"), Self.replica("b", on: "m2", gpus: 0)])
         #expect(Self.evicted(in: &world, after: 1) == ["a"])
         world.apply(.podChanged(Self.replica("a2", on: "m2", isReady: false)))
         #expect(Self.evicted(in: &world, after: 35).isEmpty)
@@ -256,7 +261,8 @@ struct ServiceTurnTests {
             token: "t-old", pool: "gpus", offering: CapacityWorld.onDemand, count: 1, sinceMillis: 999_990_000,
             phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
         var world = CapacityWorld(
-            nodes: [CapacityWorld.node("m1")], pods: ["a", "b"].map { Self.replica($0, on: "m1") }, pool: pool,
+            nodes: [CapacityWorld.node("m1")],
+            pods: [Self.replica("a", on: "m1"), Self.replica("b", on: "m1", gpus: 0)], pool: pool,
             claims: [claim], machines: [.init(id: MachineID("m1"), offering: claim.offering, token: claim.token)])
         world.write()
         world.launch(.refused(.noCapacity))

@@ -70,6 +70,7 @@ extension CapacityPlanner {
         }
         let reordered: [CapacityDemand.Gang] = gangs.filter { !fitsPartly($0) } + gangs.filter(fitsPartly)
         let members: [Int] = gangs.flatMap(\.pods)
+        let services: Set<ServiceKey> = ServiceMarkets.services(of: members.map { before.trial.original.pods[$0] })
         for order in reordered.map(\.key) == gangs.map(\.key) ? [gangs] : [gangs, reordered] {
             var (left, inTurns): (AvailableOfferings, PurchaseTrial) = before
             for gang in order where gang.pods.contains(where: inTurns.isPending) {
@@ -78,6 +79,7 @@ extension CapacityPlanner {
             if members.allSatisfy({ trial.isPending($0) || !inTurns.isPending($0) }),
                 inTurns.placedCount(of: members) > trial.placedCount(of: members)
                     || inTurns.pricePerHourMicroUSD(left) < trial.pricePerHourMicroUSD(available)
+                        && !inTurns.snapshot.loneNodes(of: services).values.contains(where: \.isSpot)
             {
                 (available, trial) = (left, inTurns)
             }

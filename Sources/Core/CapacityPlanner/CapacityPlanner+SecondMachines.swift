@@ -31,6 +31,14 @@ extension CapacityPlanner {
             firsts.append(available.offerings[node.offering])
         }
         guard let price = firsts.map(\.pricePerHourMicroUSD).max() else { return }
+        // The planner divides the pods among the machines by their wishes, so the cheapest may be enough.
+        if cheapest.nodes.count > 1 {
+            var plain: PurchaseTrial = trial
+            plain.add(cheapest.launches, for: nil)
+            try plain.replan()
+            let services: Set<ServiceKey> = ServiceMarkets.services(of: own.map { snapshot.pods[$0] })
+            if plain.placedCount(of: pods) == pods.count, plain.snapshot.loneNodes(of: services).isEmpty { return }
+        }
         let spot: [Int] = available.openOfferings.filter {
             available.offerings[$0].key.capacityType == .spot
                 && available.offerings[$0].pricePerHourMicroUSD / Self.secondPriceLimit <= price

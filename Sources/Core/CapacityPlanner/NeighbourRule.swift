@@ -72,7 +72,7 @@ extension PodState {
 }
 
 extension ClusterSnapshot {
-    /// The node of each of these services whose several replicas with devices all run on one. Gangs are left out.
+    /// The node of each of these services whose several replicas with devices all run on one. A gang is one replica.
     ///
     /// - Parameter targets: Where some of the pods are to be instead.
     package func loneNodes(
@@ -80,13 +80,17 @@ extension ClusterSnapshot {
     ) -> [ServiceKey: NodeState] {
         guard !services.isEmpty else { return [:] }
         var nodes: [ServiceKey: [NodeState]] = [:]
-        for pod in self.pods where pod.usesDevices && !pod.isTerminating && pod.group == nil {
+        var replicas: [ServiceKey: Set<String>] = [:]
+        let hierarchy: GroupHierarchy = GroupHierarchy(self.groups)
+        for pod in self.pods where pod.usesDevices && !pod.isTerminating {
             guard let service = pod.replica?.service, services.contains(service),
                 let node = targets[pod.key] ?? pod.node.flatMap(self.nodeIndex).map({ self.nodes[$0] })
             else { continue }
             nodes[service, default: []].append(node)
+            replicas[service, default: []].insert(hierarchy.gang(of: pod)?.name ?? pod.key.name)
         }
-        return nodes.compactMapValues { all in all.count > 1 && all.allSatisfy { $0.name == all[0].name } ? all[0] : nil
+        return nodes.filter { replicas[$0.key, default: []].count > 1 }.compactMapValues { all in
+            all.allSatisfy { $0.name == all[0].name } ? all[0] : nil
         }
     }
 

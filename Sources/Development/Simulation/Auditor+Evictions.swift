@@ -31,7 +31,9 @@ extension Auditor {
         case .preempted(let key):
             guard victim.node != nil else { return "\(victim.key) is evicted for \(key) and does not run" }
             // If members have exited during their notice, the rest of their gang follows.
-            if let gang = victim.group, replica.stayingCount(of: gang) < replica.view.groups[gang]?.minMember ?? 0 {
+            if victim.stopCost.cause.usesNotice, let gang = victim.group,
+                replica.stayingCount(of: gang) < replica.view.groups[gang]?.minMember ?? 0
+            {
                 return nil
             }
             guard let preemptor = replica.state(of: key), preemptor.node == nil else {

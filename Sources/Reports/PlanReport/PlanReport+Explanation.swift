@@ -23,7 +23,8 @@ extension PlanReport {
         let warnings = self.warningSection(
             style,
             without: [
-                Self.spotWarning, Self.driftWarning, Self.drainWarning, Self.keptMachineWarning, node, market,
+                Self.spotWarning, Self.mixedModelWarning, Self.driftWarning, Self.drainWarning, Self.keptMachineWarning,
+                node, market,
                 onlyReplica,
             ])
         return (warnings.isEmpty ? [] : warnings + [""]) + lines

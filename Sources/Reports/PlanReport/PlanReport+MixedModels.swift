@@ -1,6 +1,8 @@
 import SchedulingModel
 
 extension PlanReport {
+    static let mixedModelWarning: String = "GangMixesGPUModels"
+
     /// Names the gangs whose members ask for the same GPUs, and have or get different models.
     package var mixedModelWarnings: [PlanWarning] {
         struct Role: Hashable {
@@ -30,7 +32,7 @@ extension PlanReport {
             gangs.map { "\($0) (\(models[$0, default: []].sorted().joined(separator: ", ")))" })
         return [
             PlanWarning(
-                code: "GangMixesGPUModels",
+                code: Self.mixedModelWarning,
                 message:
                     "GPUs of several models serve \(list), and the slowest sets the pace; to wait for one model, select it",
                 objects: gangs.map(\.description))

@@ -110,7 +110,8 @@ extension PlanReport {
     /// A workload whose pods are no gang is explained by one of them, if possible one that stays pending.
     private func representative(in namespace: String, where isOwned: (PodState) -> Bool) -> Subject? {
         let owned = self.snapshot.pods.filter { $0.key.namespace == namespace && isOwned($0) }
-        guard let first = owned.first(where: { $0.node == nil }) ?? owned.first else { return nil }
+        let unready: PodState? = owned.first { $0.replica?.isReady == false && !$0.isTerminating }
+        guard let first = owned.first(where: { $0.node == nil }) ?? unready ?? owned.first else { return nil }
         let pending = Set(self.plan.pending.map(\.pod))
         return .pod((owned.first { pending.contains($0.key) } ?? first).key)
     }

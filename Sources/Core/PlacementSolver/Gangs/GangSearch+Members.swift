@@ -11,9 +11,15 @@ extension GangSearch {
         let sharesNetwork: Bool
         /// The loss of a member without devices may end the work, while the others go on without a node.
         let isEndangeredHead: Bool
+        /// Whether the member is a replica by itself, and its service has only this node.
+        let isGathered: Bool
     }
 
-    private static let memberWishes: [Wish] = [.lasting, .healthy, .stated, .cardKind, .oneModel, .ownNetwork]
+    private static let memberWishes: [Wish] = [
+        .lasting, .healthy, .stated, .cardKind, .oneModel, .ownNetwork, .secondMachine,
+    ]
+    /// The nodes that the searches for one gang's members may compare in all.
+    private static let comparedNodeLimit: Int = 1_000_000
 
     /// - Parameters:
     ///   - members: In the order of the decisions.
@@ -25,12 +31,14 @@ extension GangSearch {
         var settled: Set<Standing> = []
         // The devices of a later pod may depend on the earlier ones of its node, so only the last may leave.
         var fixed: Set<Int> = []
-        for pod in members.reversed() {
+        var searchesLeft: Int = Self.comparedNodeLimit / max(1, state.nodeCount)
+        for pod in members.reversed() where searchesLeft > 0 {
             guard let node = state.node(of: pod) else { continue }
             if !fixed.contains(node), let standing = self.standing(of: pod, on: node, &state),
                 !settled.contains(standing)
             {
-                if self.move(pod, from: node, in: allowed, preferring: wished, &state) {
+                searchesLeft -= 1
+                if self.move(pod, from: node, standing, in: allowed, preferring: wished, &state) {
                     settled = []
                 } else {
                     settled.insert(standing)
@@ -51,7 +59,12 @@ extension GangSearch {
             !member.usesDevices && member.stopCost.ownCause.kind == .ends
             && state.lastingNodes(for: CollectionOfOne(pod))?.contains(node) == false
         let hasPreferences: Bool = state.classes.rules[shape].hasPreferences
-        guard hasPreferences || sharesNetwork || isEndangeredHead,
+        let isGathered: Bool =
+            member.replica != nil && member.usesDevices
+            && state.groups.groups[state.groups.leafByPod[pod]].minMember == 1
+            && member.replica?.service.name.hasPrefix("Deployment/") == true
+            && state.nodesOfReplicas(like: pod, fewerThan: 2, besides: [pod]) == [node]
+        guard hasPreferences || sharesNetwork || isEndangeredHead || isGathered,
             !state.isCoupled(state.classes.shapes[shape].claims),
             !member.constraints.volumeUses.contains(where: \.isDecidedClusterWide)
         else { return nil }
@@ -59,23 +72,32 @@ extension GangSearch {
             shape: shape, leaf: state.groups.leafByPod[pod],
             scores: hasPreferences
                 ? NodePreferences(member.constraints).measures(of: [node], for: pod, &state).map(\.values[0]) : [],
-            sharesNetwork: sharesNetwork, isEndangeredHead: isEndangeredHead)
+            sharesNetwork: sharesNetwork, isEndangeredHead: isEndangeredHead, isGathered: isGathered)
     }
 
     /// Gives the member the closest of the nodes that meet its wishes best, unless it has one of them.
     private func move(
-        _ pod: Int, from node: Int, in allowed: NodeBitset, preferring wished: NodeBitset, _ state: inout SolverState
+        _ pod: Int, from node: Int, _ standing: Standing, in allowed: NodeBitset, preferring wished: NodeBitset,
+        _ state: inout SolverState
     ) -> Bool {
         let search: NodeSearch = NodeSearch(pod: pod, shape: state.shape(of: pod))
         let usesDevices: Bool = state.snapshot.pods[pod].usesDevices
         var nodes: NodeBitset = allowed
         nodes.formIntersection(state.classes.shapes[search.shape].allowedNodes)
         for axis in self.keptAxes(of: pod, state) { nodes.formIntersection(state.nodes(around: node, on: axis)) }
+        // Traffic between zones is slow and dear. Only a stated wish or a service's safety is worth it.
+        if usesDevices, standing.scores.isEmpty, !standing.isGathered, case let all = state.snapshot.nodes,
+            let zone = all[node].zone
+        {
+            nodes.formIntersection(NodeBitset(capacity: all.count) { all[$0].zone == zone })
+        }
         let start: SolverState.Checkpoint = state.checkpoint
         state.release(pod)
         Wishes(of: pod, shape: search.shape, present: [node]).narrow(&nodes, by: Self.memberWishes, &state) {
             // The other wishes were weighed for the gang as a whole. A move only keeps what it got.
-            let isOwn: Bool = $0.wish == .stated || $0.wish == .ownNetwork || !usesDevices
+            let isOwn: Bool =
+                $0.wish == .stated || $0.wish == .ownNetwork || $0.wish == .secondMachine && standing.isGathered
+                || !usesDevices
             return (isOwn || $0.choice.contains(node)) && search.fullestNode(in: $0.nodes, $1) != nil
         }
         guard !nodes.contains(node) else {

@@ -8,7 +8,7 @@ extension GangSearch {
         let missingCount: Int
         /// The domains that each group uses on the axes that it prefers, added up.
         let preferredDomainCount: Int
-        /// The domains that the gang uses on each axis.
+        /// The domains that the gang uses on each axis, and the nodes that only it uses.
         let domainCounts: [Int]
 
         func isGoodEnough(for wish: Wish, insteadOf old: Merit) -> Bool {
@@ -57,6 +57,11 @@ extension GangSearch {
             Set(state.groups.pods(below: group).compactMap(state.node).map { state.domainNumber(of: $0, on: axis) })
                 .count
         }
+        let openedCount: Int = Set(state.groups.pods(below: self.top).compactMap(state.node)).count { node in
+            state.pods(on: node).allSatisfy {
+                state.groups.topGroupByPod[$0] == self.top || !state.snapshot.pods[$0].usesDevices
+            }
+        }
         var preferred: Int = 0
         for group in state.groups.subtree(of: self.top) {
             for constraint in state.groups.groups[group].topology where !constraint.isRequired {
@@ -66,6 +71,7 @@ extension GangSearch {
         return Merit(
             missingCount: state.groups.pods(below: self.top).count - state.placedCount(below: self.top),
             preferredDomainCount: preferred,
-            domainCounts: self.axisOrder(self.top, state).compactMap(\.self).map { domainCount(of: self.top, on: $0) })
+            domainCounts: self.axisOrder(self.top, state).compactMap(\.self).map { domainCount(of: self.top, on: $0) }
+                + [openedCount])
     }
 }

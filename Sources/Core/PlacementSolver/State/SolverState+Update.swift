@@ -120,7 +120,7 @@ extension SolverState {
         self.counters.removeCountersOfClasses()
         self.claimFailures = [:]
         self.forecast = nil
-        self.neededNodes = []
+        self.spared = SparedNodes()
         self.searchLimitReached = false
     }
 }

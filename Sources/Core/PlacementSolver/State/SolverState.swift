@@ -21,8 +21,7 @@ public struct SolverState: Sendable {
     package var nowSeconds: Int64 = 0
     /// See `StopPrices.restartSeconds`.
     package var restartSeconds: Int64 = StopPrices().restartSeconds
-    /// See `noteWaiting`.
-    var neededNodes: [NodeBitset] = []
+    var spared: SparedNodes = SparedNodes()
 
     /// Tables that do not change while pods are placed.
     var cluster: ClusterTables

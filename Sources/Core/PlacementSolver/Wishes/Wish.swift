@@ -26,10 +26,10 @@ package enum Wish: UInt8, CaseIterable, Comparable, Sendable {
     case roomForSiblings
     /// No node with a sibling that also uses the host's network.
     case ownNetwork
+    /// For small work, no node that other work waits for. See `SparedNodes`.
+    case unneeded
     /// A second node for a service whose replicas are all on one.
     case secondMachine
-    /// No node that other work waits for. See `SolverState.noteWaiting`.
-    case unneeded
     /// For a large gang, no node that was repaired in the last day.
     case settled
 
@@ -42,6 +42,9 @@ package enum Wish: UInt8, CaseIterable, Comparable, Sendable {
 
     /// Whether a gang takes a wider domain for the wish, if it states no preference for a narrow one.
     var outranksCloseness: Bool { self < .suitedRisk }
+
+    /// Whether the wish takes no empty node that larger work is about to need.
+    var yieldsEmptyNodes: Bool { self == .unneeded || self == .secondMachine || self == .warm }
 
     package static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
 }

@@ -1,4 +1,4 @@
-package import SchedulingModel
+import SchedulingModel
 
 /// The nodes for the wishes of one pod that concern other pods.
 extension Wishes {
@@ -34,9 +34,9 @@ extension Wishes {
 
     /// No machine is kept on demand for this. Spot machines of one zone often go together, so another zone comes first.
     func secondMachines(_ state: inout SolverState) -> [NodeBitset] {
-        guard self.gang.isEmpty, state.snapshot.pods[self.lead].replica != nil,
+        guard state.snapshot.pods[self.lead].replica != nil,
             state.snapshot.pods[self.lead].usesDevices,
-            let only = state.nodesOfReplicas(like: self.lead, fewerThan: 2).first
+            let only = state.nodesOfReplicas(like: self.lead, fewerThan: 2, besides: self.gang).first
         else { return [] }
         let all: [NodeState] = state.snapshot.nodes
         var others: NodeBitset = state.everyNode
@@ -48,11 +48,13 @@ extension Wishes {
 
     /// Without the nodes of all waiting work, and then of ever fewer: the work that has waited longest is spared last.
     func unneededNodes(among nodes: NodeBitset, _ state: SolverState) -> [NodeBitset] {
-        guard !state.neededNodes.isEmpty, self.gang.isEmpty, state.snapshot.pods[self.lead].usesDevices else {
+        guard !state.spared.neededNodes.isEmpty, state.snapshot.pods[self.lead].usesDevices,
+            self.gang.reduce(0, { $0 + state.snapshot.pods[$1].deviceCount }) < RiskTiers.smallDeviceCount
+        else {
             return []
         }
         var (left, choices): (NodeBitset, [NodeBitset]) = (nodes, [])
-        for needed in state.neededNodes where !left.isSubset(of: needed) && !left.isDisjoint(with: needed) {
+        for needed in state.spared.neededNodes where !left.isSubset(of: needed) && !left.isDisjoint(with: needed) {
             left.subtract(needed)
             choices.append(left)
         }
@@ -61,44 +63,26 @@ extension Wishes {
 }
 
 extension SolverState {
-    /// The most kinds of waiting pods whose nodes are spared.
-    private static let neededKindLimit: Int = 8
-
-    /// Makes single pods spare the nodes on which these pods could ever run, until `forgetShapes`.
-    ///
-    /// - Parameter pods: The one that has waited longest is first. They need not be in the snapshot.
-    package mutating func noteWaiting(_ pods: some Sequence<PodState>) {
-        var seen: Set<PodDemand> = []
-        self.neededNodes = []
-        for demand in pods.lazy.map(PodDemand.init) where seen.insert(demand).inserted {
-            let nodes: NodeBitset = self.cluster.nodeSets.byDemand[demand] ?? self.nodesLargeEnough(for: demand)
-            self.cluster.nodeSets.keep(nodes, for: demand)
-            if !nodes.isEmpty, !self.neededNodes.contains(nodes) { self.neededNodes.append(nodes) }
-            if seen.count == Self.neededKindLimit { return }
-        }
-    }
-
-    private mutating func nodesLargeEnough(for demand: PodDemand) -> NodeBitset {
-        let allowed: NodeBitset = self.cluster.allowedNodes(for: demand, in: self.snapshot).allowed
-        let count: Int = demand.example.deviceCount
-        return NodeBitset(capacity: self.nodeCount) { allowed.contains($0) && self.deviceCounts(on: $0).all >= count }
-    }
-
-    /// The pods of the same controller and revision that are not terminating, in no order. Empty for a pod without labels.
+    /// The pods of the same controller and revision that are not terminating, in no order. Empty for a pod without labels,
+    /// and for one with so many siblings that each would cost a pass over them.
     fileprivate mutating func siblings(of pod: Int) -> [Int] {
         let controller: ControllerKey = self.snapshot.pods[pod].controller
-        return self.podsLabelled(like: pod).filter {
+        guard case let pods = self.podsLabelled(like: pod), pods.count <= 1024 else { return [] }
+        return pods.filter {
             self.snapshot.pods[$0].controller == controller && !self.snapshot.pods[$0].isTerminating
         }
     }
 
     /// The nodes of the pod's revision of its service. Empty unless they are fewer than `limit`.
-    mutating func nodesOfReplicas(like pod: Int, fewerThan limit: Int) -> [Int] {
+    ///
+    /// - Parameter own: Pods that do not count.
+    mutating func nodesOfReplicas(like pod: Int, fewerThan limit: Int, besides own: [Int] = []) -> [Int] {
+        let own: Set<Int> = Set(own)
         let service: ServiceKey? = self.snapshot.pods[pod].replica?.service
         var nodes: [Int] = []
         for other in self.podsLabelled(like: pod) {
             guard let node = self.node(of: other), !nodes.contains(node), !self.snapshot.pods[other].isTerminating,
-                self.snapshot.pods[other].replica?.service == service
+                self.snapshot.pods[other].replica?.service == service, !own.contains(other)
             else { continue }
             nodes.append(node)
             if nodes.count >= limit { return [] }
@@ -107,7 +91,8 @@ extension SolverState {
     }
 
     private static let revisionLabels: [String] = [
-        "pod-template-hash", "controller-revision-hash", "batch.kubernetes.io/job-name",
+        "pod-template-hash", "leaderworkerset.sigs.k8s.io/name", "controller-revision-hash",
+        "batch.kubernetes.io/job-name",
     ]
 
     /// The pods that share a label which all pods of the pod's template have.

@@ -58,13 +58,25 @@ package struct Wishes {
                 var narrower: NodeBitset = nodes
                 narrower.formIntersection(self.withNodesOfOthers(choice, for: wish, &state))
                 if narrower == nodes { break }
-                guard !narrower.isEmpty, takes(Offer(wish: wish, choice: choice, nodes: narrower), &state) else {
+                guard !narrower.isEmpty, !(wish.yieldsEmptyNodes && self.takesWantedNode(in: narrower, state)),
+                    takes(Offer(wish: wish, choice: choice, nodes: narrower), &state)
+                else {
                     continue
                 }
                 nodes = narrower
                 break
             }
         }
+    }
+
+    private func takesWantedNode(in nodes: NodeBitset, _ state: SolverState) -> Bool {
+        guard !state.spared.larger.isEmpty else { return false }
+        var allowed: NodeBitset = nodes
+        allowed.formIntersection(state.classes.shapes[self.shape].allowedNodes)
+        guard let node = NodeSearch(pod: self.lead, shape: self.shape).fullestNode(in: allowed, state)?.node else {
+            return false
+        }
+        return state.isEmpty(node) && state.isWanted(node, byMoreThan: state.snapshot.pods[self.lead].deviceCount)
     }
 
     /// Adds the nodes of a gang's running members, and those that only members without this wish can use.

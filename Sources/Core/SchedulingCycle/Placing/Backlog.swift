@@ -66,9 +66,11 @@ struct Backlog: Sendable {
     func contains(_ workload: Workload) -> Bool { self.entries[workload] != nil }
 
     /// - Complexity: Sorts the forms.
-    func needs(atSeconds now: Int64, pods: (Workload) -> [PodState]) -> [WaitingNeed] {
-        let oldest: [Entry] = self.queues.values.map { $0.byAge[0] }.sorted { $0.isOlder(than: $1) }
-        return WaitingNeed.oldest(of: oldest, atSeconds: now, ticket: \.ticket) { pods($0.workload) }
+    func needs(pods: (Workload) -> [PodState]) -> [WaitingNeed] {
+        let oldest: [Entry] = self.queues.values.map { $0.byAge[0] }.filter { $0.ticket.thousandths > 0 }
+        return oldest.sorted { $0.isOlder(than: $1) }.prefix(WaitingNeed.limit).compactMap {
+            WaitingNeed(of: pods($0.workload), $0.ticket)
+        }
     }
 
     /// Adds a workload that has just been refused. The others of its form are then no longer due.

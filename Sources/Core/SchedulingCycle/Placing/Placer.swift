@@ -304,7 +304,7 @@ package struct Placer: Sendable {
             round = known
             return round.plan
         }
-        memory.needs = self.backlog.needs(atSeconds: now, pods: self.directory.unboundPods)
+        memory.needs = self.backlog.needs(pods: self.directory.unboundPods)
         self.trialCount += self.active.count
         self.resting = nil
         round = try self.decide(configuration, memory, atSeconds: now)

@@ -1,43 +1,41 @@
 import PlacementSolver
 import SchedulingModel
 
-/// A workload with devices that has waited for a while. Single pods leave its nodes alone if they fit elsewhere, long before
-/// it is overdue and may reserve some.
+/// Tells the solver which work does not fit now. Small work leaves its nodes alone if it fits elsewhere, long before the
+/// waiting work is overdue and may reserve some.
 struct WaitingNeed: Sendable {
-    private let sinceSeconds: Int64
-    /// The pod with the most devices.
-    private let pod: PodState
-    /// Pods that are younger may just not have had their turn.
-    private static let leastWaitSeconds: Int64 = 10
-    /// The most workloads that are looked at.
-    private static let limit: Int = 64
+    let sinceSeconds: Int64
+    /// The workload's pod with the most devices.
+    let pod: PodState
+    /// The most workloads that are looked at: those that have waited longest.
+    static let limit: Int = 64
+    /// The most workloads that a plan tries only to see whether they fit.
+    fileprivate static let trialLimit: Int = 8
 
-    /// The needs of those that have waited longest.
-    static func oldest<Work>(
-        of workloads: some Sequence<Work>, atSeconds now: Int64, ticket: (Work) -> QueueTicket,
-        pods: (Work) -> [PodState]
-    ) -> [WaitingNeed] {
-        let waiting: [(since: Int64, work: Work)] = workloads.compactMap { work in
-            guard case let ticket = ticket(work), ticket.thousandths > 0,
-                ticket.sinceSeconds <= now - Self.leastWaitSeconds
-            else { return nil }
-            return (ticket.sinceSeconds, work)
-        }
-        return waiting.sorted { $0.since < $1.since }.prefix(Self.limit).compactMap { since, work in
-            pods(work).max { $0.deviceCount < $1.deviceCount }.map { WaitingNeed(sinceSeconds: since, pod: $0) }
-        }
-    }
-
-    fileprivate static func pods(of needs: [WaitingNeed]) -> [PodState] {
-        needs.sorted { ($0.sinceSeconds, $0.pod.key) < ($1.sinceSeconds, $1.pod.key) }.map(\.pod)
+    /// Nil if the workload has no devices.
+    init?(of pods: [PodState], _ ticket: QueueTicket) {
+        guard let pod = pods.max(by: { $0.deviceCount < $1.deviceCount }), pod.usesDevices else { return nil }
+        (self.sinceSeconds, self.pod) = (ticket.sinceSeconds, pod)
     }
 }
 
 extension PlanningCycle {
     mutating func spareNodes(ofWaiting units: [DemandUnit]) {
-        let needs: [WaitingNeed] = WaitingNeed.oldest(of: units, atSeconds: self.rules.now, ticket: \.ticket) {
-            $0.pods.map { self.snapshot.pods[$0] }
+        guard units.count + self.memory.needs.count > 1 else { return }
+        var needs: [WaitingNeed] = self.memory.needs
+        // A trial has its own nodes for the waiting work, or leaves it out.
+        let candidates: [DemandUnit] = self.configuration.trial == nil ? units.filter { $0.ticket.thousandths > 0 } : []
+        var tried: Set<[PodDemand]> = []
+        for unit in candidates.sorted(by: { $0.ticket.sinceSeconds < $1.ticket.sinceSeconds }).prefix(WaitingNeed.limit)
+        where tried.count < WaitingNeed.trialLimit {
+            let pods: [PodState] = unit.pods.map { self.snapshot.pods[$0] }
+            guard tried.insert(pods.map(PodDemand.init)).inserted,
+                !PreemptionSearch.fits(unit.subject, on: &self.state),
+                let need = WaitingNeed(of: pods, unit.ticket)
+            else { continue }
+            needs.append(need)
         }
-        self.state.noteWaiting(WaitingNeed.pods(of: needs + self.memory.needs))
+        needs.sort { ($0.sinceSeconds, $0.pod.key) < ($1.sinceSeconds, $1.pod.key) }
+        self.state.noteWaiting(refused: needs.map(\.pod), pending: units.flatMap(\.pods))
     }
 }

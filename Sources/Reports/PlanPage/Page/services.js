@@ -9,19 +9,20 @@ function servicesAnswer({ services }) {
 }
 
 function servicesPanel(page) {
-  const services = page.source.services.slice().sort((a, b) => missingReplicas(b) - missingReplicas(a) || b.gpus - a.gpus);
+  const missingShare = service => missingReplicas(service) / (service.wantedReplicas || 1);
+  const services = page.source.services.slice().sort((a, b) => missingShare(b) - missingShare(a) || b.gpus - a.gpus);
   const columns = [
     { title: 'Service', cell: service => service.name },
     {
       title: 'Ready',
       cell: service => [
-        `${number(service.readyReplicas)} of ${number(service.wantedReplicas)}`,
+        element('span', { class: missingReplicas(service) ? 'needs' : null }, `${number(service.readyReplicas)} of ${number(service.wantedReplicas)}`),
         service.waitingReplicas ? element('small', {}, `${number(service.waitingReplicas)} without a node`) : null,
       ],
     },
     { title: 'Nodes', look: 'wide', cell: service => number(service.nodes) },
     { title: 'GPUs', cell: service => decimal(service.gpus) },
-    services.some(service => service.usdPerHour) && { title: 'An hour', cell: service => money(service.usdPerHour) },
+    services.some(service => service.usdPerHour) && { title: 'An hour', cell: service => (service.usdPerHour ? money(service.usdPerHour) : '–') },
   ];
   return [
     panelSection(
