@@ -277,7 +277,8 @@ let package = Package(
         tests(
             "BerthTests",
             imports: [
-                "Advising", "AuditLog", "Berth", "BerthSettings", "ClusterHistory", "ClusterImport", "CommandIO",
+                "Advising", "AuditLog", "Berth", "BerthSettings", "CapacityPlanner", "ClusterHistory", "ClusterImport",
+                "CommandIO",
                 "Comparing", "ControlLoop", "Controller", "ControllerServices", "FakeAPIServerCommand",
                 "FakeKubernetesAPI", "HTTPServing", "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient",
                 "LoopImport", "OpenbReplay", "PlacementVerifier", "PlanReport", "PrometheusClient", "SchedulerExtender",
