@@ -58,9 +58,8 @@ struct ServiceTurnTests {
         return names
     }
 
-    private static func expectTurns(_ names: [String], to nodes: String..., in world: inout CapacityWorld) {
-        for (turn, name) in names.enumerated() {
-            let node = nodes[turn % nodes.count]
+    private static func expectTurns(_ names: [String], to node: String, in world: inout CapacityWorld) {
+        for name in names {
             #expect(Self.evicted(in: &world, after: 3) == [name])
             world.apply(.podChanged(Self.replica("\(name)2", on: node, isReady: false)))
             #expect(Self.evicted(in: &world, after: 12).isEmpty)
@@ -75,30 +74,37 @@ struct ServiceTurnTests {
         Self.expectTurns(["a", "b", "c"], to: "m2", in: &world)
     }
 
-    @Test("a service returns to two spot machines, in turns")
+    @Test("no move puts a whole service on one spot machine")
+    func staysOffSpot() {
+        let claim = LaunchClaim(
+            token: "t-old", pool: "gpus", offering: CapacityWorld.onDemand, count: 1, sinceMillis: 999_990_000,
+            phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
+        let world = CapacityWorld(
+            nodes: [CapacityWorld.node("m1")], pods: ["a", "b"].map { Self.replica($0, on: "m1") }, claims: [claim],
+            machines: [.init(id: MachineID("m1"), offering: claim.offering, token: claim.token)])
+        #expect(!world.briefs.contains { $0.contains("launching") })
+    }
+
+    @Test("a service with a replica elsewhere returns to spot in turns")
     func backToSpot() {
         let claim = LaunchClaim(
             token: "t-old", pool: "gpus", offering: CapacityWorld.onDemand, count: 1, sinceMillis: 999_990_000,
             phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
-        var pool = CapacityWorld.pool()
-        pool.offerings[0].pricePerHourMicroUSD /= 4
         var world = CapacityWorld(
-            nodes: [CapacityWorld.node("m1")], pods: ["a", "b", "c"].map { Self.replica($0, on: "m1") },
-            pool: pool, claims: [claim],
+            nodes: [CapacityWorld.node("m1"), .gpu("own", count: 1)],
+            pods: ["a", "b", "c"].map { Self.replica($0, on: "m1") } + [Self.replica("z", on: "own")], claims: [claim],
             machines: [.init(id: MachineID("m1"), offering: claim.offering, token: claim.token)])
         world.write()
-        world.launch(.launched([MachineID("s1"), MachineID("s2")]))
+        world.launch(.launched([MachineID("s1")]))
         world.write()
-        for name in ["s1", "s2"] {
-            world.join(name)
-            world.write()
-        }
+        world.join("s1")
+        world.write()
         for action in world.asked {
             guard case .taint(_, let taint, true) = action.kind else { continue }
             world.answer(action, .succeeded)
             world.join("m1", taints: [taint])
         }
-        Self.expectTurns(["a", "b", "c"], to: "s1", "s2", in: &world)
+        Self.expectTurns(["a", "b", "c"], to: "s1", in: &world)
     }
 
     @Test("replicas for which two machines were bought wait a minute for the second", arguments: [true, false])

@@ -75,7 +75,7 @@ extension ClusterSnapshot {
     /// The node of each of these services whose several replicas with devices all run on one. A gang is one replica.
     ///
     /// - Parameter targets: Where some of the pods are to be instead.
-    package func loneNodes(
+    func loneNodes(
         of services: Set<ServiceKey>, moving targets: [PodKey: NodeState] = [:]
     ) -> [ServiceKey: NodeState] {
         guard !services.isEmpty else { return [:] }

@@ -33,8 +33,6 @@ public struct ReplacementPlanner: Sendable {
         package var anchorNodes: Set<NodeName> = []
         /// Whether the nodes are replaced even if that saves nothing.
         package var isDrifted: Bool = false
-        /// Whether spot must be two machines, because all replicas of a service would otherwise share one.
-        package var needsTwoSpotMachines: Bool = false
 
         package init(
             bought: [(node: ConsolidationPlanner.OwnedNode, offering: NodeOffering)],
@@ -188,9 +186,7 @@ public struct ReplacementPlanner: Sendable {
 
     /// As many nodes as the devices of the replaced ones' pods need.
     private static func count(of offering: NodeOffering, for workload: Workload) -> Int {
-        guard workload.bought.count > 1 else {
-            return workload.needsTwoSpotMachines && offering.key.capacityType == .spot ? 2 : 1
-        }
+        guard workload.bought.count > 1 else { return 1 }
         let pods = workload.pods.filter { $0.node.map { workload.staying[$0] == nil } ?? false }
         let isSameType = workload.bought.allSatisfy { $0.offering.key.instanceType == offering.key.instanceType }
         guard !isSameType, pods.contains(where: { $0.deviceCount > 0 }) else { return workload.bought.count }

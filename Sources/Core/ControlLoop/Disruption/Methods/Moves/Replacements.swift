@@ -116,11 +116,6 @@ struct Replacements: Sendable {
                 continue
             }
             workload.pods = workload.pods.map(trials.planned)
-            workload.needsTwoSpotMachines =
-                !workload.pods.contains(where: \.isAnchor)
-                && trials.snapshot.loneNodes(of: Set(workload.pods.compactMap(\.replica?.service))).values.contains {
-                    !$0.isSpot
-                }
             let offers: [ReplacementPlanner.Offer] = trials.offers(
                 for: &workload, pools, leaving, atSeconds: view.wallSeconds)
             guard !offers.isEmpty else {
