@@ -20,6 +20,14 @@ struct ChaosTests {
         let outcome = ChaosRun.run(seed: seed)
         #expect(outcome.finding == nil, "berth-loop seeds --seeds 1 --from \(seed) --trace")
     }
+
+    @Test("the loop comes to rest if a node that is being emptied gets a notice while no call succeeds")
+    func noticeWhileBlind() {
+        var options = ChaosOptions()
+        (options.hasEverything, options.stepLimit) = (true, 4000)
+        let seed: UInt64 = 2_701_091_000_006
+        #expect(ChaosRun.run(seed: seed, options: options.inBatch(seed: seed)).finding == nil)
+    }
 }
 
 extension ChaosOptions {

@@ -55,7 +55,8 @@ struct TaintWrites: Sendable {
             case nil:
                 if leaving.contains(name) {
                     if !isTainted { self.write(.scaleDown, on: name, isPresent: true, &outbox, view.now) }
-                } else if isTainted, joined.contains(name) {
+                } else if isTainted, joined.contains(name), view.disruptions.freeing(name) == nil {
+                    // The fate of a node that the cloud takes does not show whether it has been resumed.
                     commands += [.resumeScaleDown(node), .requestCycle]
                 }
             }
