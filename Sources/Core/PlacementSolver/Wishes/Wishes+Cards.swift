@@ -6,7 +6,10 @@ extension Wishes {
         guard state.classes.rules[self.shape].mayShareDevices, case let shape = state.classes.shapes[self.shape],
             !shape.sharedNodes.isEmpty
         else { return [] }
-        guard shape.deviceRequests.contains(where: \.prefersWholeDevices) else { return [shape.sharedNodes] }
+        guard shape.deviceRequests.contains(where: \.prefersWholeDevices) else {
+            // To save whole cards is not worth a gang's closeness.
+            return self.gang.isEmpty ? [shape.sharedNodes] : []
+        }
         var whole: NodeBitset = shape.allowedNodes
         whole.subtract(shape.sharedNodes)
         return [whole]
