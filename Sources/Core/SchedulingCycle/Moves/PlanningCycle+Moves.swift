@@ -65,7 +65,9 @@ extension PlanningCycle {
             _ = self.start(unit, on: open)
             return unit.pods.contains { self.state.node(of: $0) != nil }
         }
-        guard self.keepsRequiredDomains(places, of: unit),
+        // A node may have left since the move began.
+        guard places.count == unit.pods.count(where: { pods[$0].nominatedNode != nil }),
+            self.keepsRequiredDomains(places, of: unit),
             self.hold(ReservationSearch.Result(places: places, awaited: leaving), for: unit, becauseOf: .moves)
         else { return false }
         let detail =
