@@ -21,6 +21,10 @@ struct ServiceTurnTests {
     }
 
     private static let owner = OwnerKey(namespace: "ml", name: "chat")
+    /// The claim of `m1`.
+    private static let onDemandClaim = LaunchClaim(
+        token: "t-old", pool: "gpus", offering: CapacityWorld.onDemand, count: 1, sinceMillis: 999_990_000,
+        phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
 
     /// The replicas on `m1` would fit on `m2`.
     private static func consolidation(
@@ -76,9 +80,7 @@ struct ServiceTurnTests {
 
     @Test("no move puts a whole service on one spot machine")
     func staysOffSpot() {
-        let claim = LaunchClaim(
-            token: "t-old", pool: "gpus", offering: CapacityWorld.onDemand, count: 1, sinceMillis: 999_990_000,
-            phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
+        let claim = Self.onDemandClaim
         let world = CapacityWorld(
             nodes: [CapacityWorld.node("m1")], pods: ["a", "b"].map { Self.replica($0, on: "m1") }, claims: [claim],
             machines: [.init(id: MachineID("m1"), offering: claim.offering, token: claim.token)])
@@ -87,9 +89,7 @@ struct ServiceTurnTests {
 
     @Test("a service with a replica elsewhere returns to spot in turns")
     func backToSpot() {
-        let claim = LaunchClaim(
-            token: "t-old", pool: "gpus", offering: CapacityWorld.onDemand, count: 1, sinceMillis: 999_990_000,
-            phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
+        let claim = Self.onDemandClaim
         var world = CapacityWorld(
             nodes: [CapacityWorld.node("m1"), .gpu("own", count: 1)],
             pods: ["a", "b", "c"].map { Self.replica($0, on: "m1") } + [Self.replica("z", on: "own")], claims: [claim],
@@ -243,9 +243,7 @@ struct ServiceTurnTests {
 
     @Test("no spot GPUs are bought for replicas that fit on a node without GPUs", arguments: [false, true])
     func withoutGPUs(hasPlainNode: Bool) {
-        let claim = LaunchClaim(
-            token: "t-old", pool: "gpus", offering: CapacityWorld.onDemand, count: 1, sinceMillis: 999_990_000,
-            phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
+        let claim = Self.onDemandClaim
         var plain = NodeState.gpu("cpu", count: 0)
         plain.devicePools = []
         let world = CapacityWorld(
@@ -263,9 +261,7 @@ struct ServiceTurnTests {
         small.template.allocatable[.nvidiaGPU] = 0
         small.template.devicePools = []
         pool.offerings.append(small)
-        let claim = LaunchClaim(
-            token: "t-old", pool: "gpus", offering: CapacityWorld.onDemand, count: 1, sinceMillis: 999_990_000,
-            phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
+        let claim = Self.onDemandClaim
         var world = CapacityWorld(
             nodes: [CapacityWorld.node("m1")],
             pods: [Self.replica("a", on: "m1"), Self.replica("b", on: "m1", gpus: 0)], pool: pool,
