@@ -39,14 +39,14 @@ def wait_until_quiet(processes: Sequence[Process], cores: float, seconds: float)
 
 
 class Controller:
-    """`berth controller` with default settings. Its files are beside the kubeconfig. The caller ends `process`."""
+    """`berth controller` with further `flags`. Its files are beside the kubeconfig. The caller ends `process`."""
 
-    def __init__(self, berth: str, kubeconfig: pathlib.Path) -> None:
+    def __init__(self, berth: str, kubeconfig: pathlib.Path, *flags: str) -> None:
         self._ports, self._log = kubeconfig.with_name("ports.json"), kubeconfig.with_name("controller.log")
         with self._log.open("w") as log:
             self.process = subprocess.Popen(
                 [berth, "controller", "--kubeconfig", kubeconfig, "--lease-namespace", "default",
-                 "--http-listen", "127.0.0.1:0", "--ports-file", self._ports], stdout=log, stderr=log)
+                 "--http-listen", "127.0.0.1:0", "--ports-file", self._ports, *flags], stdout=log, stderr=log)
 
     def wait_until_leading(self) -> None:
         def is_leading() -> bool:
@@ -57,8 +57,12 @@ class Controller:
             return metrics.get("berth_leader") == metrics.get("berth_synced") == 1
         wait_for("the controller leads", is_leading)
 
+    def port(self, name: str) -> int:
+        """`name` is `http` or `extender`."""
+        return int(json.loads(self._ports.read_text())[name])
+
     def metrics(self) -> dict[str, float]:
         """The value of each series, by its name and labels."""
-        with urllib.request.urlopen(f"http://127.0.0.1:{json.loads(self._ports.read_text())['http']}/metrics") as page:
+        with urllib.request.urlopen(f"http://127.0.0.1:{self.port('http')}/metrics", timeout=600) as page:
             series = [line.rsplit(" ", 1) for line in page.read().decode().splitlines() if line.startswith("berth_")]
         return {name: float(value) for name, value in series}

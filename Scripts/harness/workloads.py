@@ -58,10 +58,10 @@ def deployment(pods: Sequence[Object]) -> list[Object]:
     return [_owner("apps/v1", "Deployment", name, spec, [replica_set]), replica_set]
 
 
-def daemon_sets(node_names: Sequence[str]) -> tuple[list[Object], list[Object]]:
+def daemon_sets(node_names: Sequence[str], names: Sequence[str] = DAEMON_SETS) -> tuple[list[Object], list[Object]]:
     """The DaemonSets, and their pods on these nodes. The pods request nothing, so they fit on full nodes."""
     owners, pods = [], []
-    for name in DAEMON_SETS:
+    for name in names:
         daemons = [pod(f"{name}-{node}", 0, cpu=0, nodeName=node) for node in node_names]
         for daemon in daemons:
             daemon["metadata"]["namespace"] = "kube-system"
