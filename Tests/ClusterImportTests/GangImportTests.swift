@@ -80,4 +80,13 @@ struct GangImportTests {
             .pod("a", annotations: "{berth.dev/pod-group: g/x}") + .pod("b", annotations: "{berth.dev/pod-group: g/w}"))
         #expect(groups.map(\.key.name) == ["g", "g/w", "g/x"])
     }
+
+    @Test("a gang with more than eight levels of subgroups is refused", arguments: [8, 9, 30])
+    func depth(levels: Int) {
+        let path = (["g"] + (0..<levels).map { "s\($0)" }).joined(separator: "/")
+        let groups = self.groups(
+            .pod("a", annotations: "{berth.dev/pod-group: \(path)}")
+                + .pod("b", annotations: "{berth.dev/pod-group: g/w}"))
+        #expect(Set(groups.compactMap(\.problem)) == (levels > 8 ? ["its subgroups have more than 8 levels"] : []))
+    }
 }

@@ -12,7 +12,7 @@ struct GangConventions {
     /// Whether the machines of one launch share an NVLink domain in some pool.
     var buysNVLinkDomains = false
 
-    /// Subgroups nested deeper than this are merged into one.
+    /// A gang with more levels of subgroups is refused. A path keeps one level more, so that this shows.
     static let maximumDepth = 8
 
     /// The gang that the pod declares or that its workload implies; nil if it is in none.

@@ -93,6 +93,9 @@ struct GangTreeBuilder {
             topology: isReplaced ? [] : declaration.topology,
             exclusiveAxis: declaration.exclusiveAxis, problem: declaration.problem.map { GangProblem($0) },
             countsFinished: declaration.countsFinished)
+        if path.count > GangConventions.maximumDepth {
+            node.problem = GangProblem("its subgroups have more than \(GangConventions.maximumDepth) levels")
+        }
         node.isEvictedWhole = declaration.isEvictedWhole
         node.hasSeparateJobs = declaration.hasSeparateJobs
         guard parts.isEmpty else {

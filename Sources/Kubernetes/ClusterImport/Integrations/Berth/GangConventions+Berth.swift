@@ -8,6 +8,6 @@ extension GangConventions {
         let parts = name.split(separator: "/").map(String.init)
         return GangClaim(
             identity: pod.identity(.berth, parts.first ?? name),
-            path: Array(parts.dropFirst().prefix(Self.maximumDepth)))
+            path: Array(parts.dropFirst().prefix(Self.maximumDepth + 1)))
     }
 }

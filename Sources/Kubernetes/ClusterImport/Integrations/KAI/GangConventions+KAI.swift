@@ -8,7 +8,7 @@ extension GangConventions {
         let known = Dictionary((declared?.subgroups ?? []).map { ($0.name, $0) }) { first, _ in first }
         var path: [String] = []
         var next = pod.metadata.labels[KAIKeys.subgroup]?.nonEmpty ?? (known.isEmpty ? nil : "default")
-        while let name = next, !path.contains(name), path.count < Self.maximumDepth {
+        while let name = next, !path.contains(name), path.count <= Self.maximumDepth {
             path.insert(name, at: 0)
             next = known[name]?.parent
         }

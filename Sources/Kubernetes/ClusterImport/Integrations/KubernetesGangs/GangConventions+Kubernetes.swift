@@ -14,7 +14,7 @@ extension GangConventions {
         }
         var path = [name]
         var parent = group?.parentName
-        while let name = parent, !path.contains(name), path.count <= Self.maximumDepth {
+        while let name = parent, !path.contains(name), path.count <= Self.maximumDepth + 1 {
             path.insert(name, at: 0)
             parent = self.catalog.composites[PodGroupKey(namespace: namespace, name: name)]?.parentName
         }
