@@ -3,7 +3,7 @@ import SchedulingModel
 /// Tells by counting whether a gang fits, without a trial placement.
 ///
 /// It suits the usual training job: all members are equal, pending and needed, and they are one segment or several equal
-/// ones. A segment may require one domain.
+/// ones. A segment may require one domain. Subgroups without requirements count as one segment, however deep they are.
 package struct GangCounter {
     private let rule: ShapeRule
     private let segmentSize: Int
@@ -18,9 +18,7 @@ package struct GangCounter {
     ///
     /// - Complexity: O(*m* + *n*) for *m* members and *n* nodes.
     package init?(_ top: Int, _ query: GangQuery = GangQuery(), _ state: inout SolverState) {
-        let children: [Int] = state.groups.childrenByGroup[top]
-        let segments: [Int] = children.isEmpty ? [top] : children
-        guard query.minMember == nil, Self.areEqual(segments, of: top, in: state.groups),
+        guard query.minMember == nil, let segments = Self.segments(of: top, in: state.groups),
             case let pods = state.groups.pods(below: top), pods.allSatisfy({ state.isPlaceable($0) }),
             let leaf = CountableLeaf(run: pods, &state), pods.allSatisfy({ state.shape(of: $0) == leaf.shape }),
             state.classes.shapes[leaf.shape].isCountable,
@@ -38,22 +36,23 @@ package struct GangCounter {
         for capacity in self.capacityByCell { self.missingSegmentCount -= capacity / self.segmentSize }
     }
 
-    private static func areEqual(_ segments: [Int], of top: Int, in tree: borrowing GroupTree) -> Bool {
-        let size: Int = tree.membersByGroup[segments[0]].count
-        if segments[0] != top {
-            let gang: PodGroup = tree.groups[top]
-            guard gang.minMember == segments.count, gang.minPods <= size * segments.count, gang.requiredAxis == nil,
-                gang.problem == nil, tree.membersByGroup[top].isEmpty
-            else { return false }
+    /// Nil unless all members are needed, and the segments are equal.
+    private static func segments(of top: Int, in tree: GroupTree) -> [Int]? {
+        let all: [Int] = Array(tree.subtree(of: top))
+        for group in all {
+            let (children, members): (Int, Int) = (tree.childrenByGroup[group].count, tree.membersByGroup[group].count)
+            guard children == 0 || members == 0, tree.groups[group].minMember == children + members,
+                tree.groups[group].problem == nil, tree.groups[group].exclusiveAxis == nil,
+                children == 0 || tree.groups[group].minPods <= tree.pods(below: group).count
+            else { return nil }
         }
-        for segment in segments {
-            guard tree.childrenByGroup[segment].isEmpty, tree.membersByGroup[segment].count == size,
-                tree.groups[segment].minMember == size, tree.groups[segment].problem == nil,
-                tree.groups[segment].exclusiveAxis == nil,
-                tree.groups[segment].topology == tree.groups[segments[0]].topology
-            else { return false }
+        if all.allSatisfy({ $0 == top || tree.groups[$0].requiredAxis == nil }) { return [top] }
+        let segments: [Int] = tree.childrenByGroup[top]
+        let areEqual: Bool = segments.allSatisfy {
+            tree.childrenByGroup[$0].isEmpty && tree.groups[$0].minMember == tree.groups[segments[0]].minMember
+                && tree.groups[$0].topology == tree.groups[segments[0]].topology
         }
-        return true
+        return areEqual && tree.groups[top].requiredAxis == nil ? segments : nil
     }
 
     package var fits: Bool { self.missingSegmentCount <= 0 }

@@ -95,7 +95,7 @@ extension GangSearch {
             inner.mode = .all
             inner.wantedCount = 0
             var isPlaced = inner.place(child, in: nodes, &state)
-            if !isPlaced, self.mode == .atLeastMinimum {
+            if !isPlaced, self.mode == .atLeastMinimum, self.isElastic(child, state) {
                 state.rollback(to: start)
                 inner.mode = .atLeastMinimum
                 isPlaced = inner.place(child, in: nodes, &state)

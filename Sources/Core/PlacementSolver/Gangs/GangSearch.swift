@@ -57,7 +57,7 @@ extension GangSearch {
     }
 
     /// Whether the group could be satisfied without some of its members.
-    fileprivate func isElastic(_ group: Int, _ state: SolverState) -> Bool {
+    func isElastic(_ group: Int, _ state: SolverState) -> Bool {
         let children = state.groups.childrenByGroup[group]
         let all = children.isEmpty ? state.groups.membersByGroup[group].count : children.count
         return self.minimum(of: group, state.groups) < all || children.contains { self.isElastic($0, state) }
