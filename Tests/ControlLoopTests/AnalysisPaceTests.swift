@@ -39,6 +39,21 @@ struct AnalysisPaceTests {
         #expect(Self.loop(after: Self.otherPod, cpuMillis: cpuMillis).nextAnalysisMillis == 1000 + pauseMillis)
     }
 
+    @Test("does not hold up a new pod that needs a node, until such pods have used up 30 s of pauses")
+    func arrivals() {
+        func arrival(_ name: String) -> Event {
+            .podChanged(ObservedPod(state: .gpu(name, count: 8), uid: name, version: 1, mechanism: .binding))
+        }
+        var loop: ControlLoop = Self.loop(after: arrival("first"), cpuMillis: 2000)
+        for name in ["second", "third", "fourth"] {
+            #expect(loop.nextAnalysisMillis ?? .max <= 1000)
+            _ = loop.drive([], atMillis: 1000)
+            loop.noteAnalysis(took: .seconds(2), untilMillis: 1000)
+            _ = loop.step([arrival(name)], atMillis: 1000)
+        }
+        #expect(loop.nextAnalysisMillis == 11_000)
+    }
+
     @Test("is long on a standby until it leads, but not in a dry run")
     func standby() {
         var loop: ControlLoop = Self.loop(after: Self.newNode, leads: false)

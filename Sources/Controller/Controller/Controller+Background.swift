@@ -11,6 +11,9 @@ struct BackgroundJob {
     var readerWait: Task<Void, Never>?
     var longestReaderWait: Duration = .seconds(2)
 
+    /// The explanation of a large backlog, with the pause before it.
+    var explanation: Task<Void, Never>?
+
     /// Whether an analysis runs, or waits for the end of a pause.
     var isStarted: Bool { self.task != nil || self.pause != nil }
 }
@@ -49,6 +52,7 @@ extension Controller {
     /// Waits for the work in progress. Call it only while the controller is stopping.
     func endBackgroundWork() async {
         self.analysisJob.pause?.task.cancel()
+        self.analysisJob.explanation?.cancel()
         await self.analysisJob.task?.value
         self.analysisJob = BackgroundJob()
     }
@@ -65,7 +69,33 @@ extension Controller {
             self.analysisJob.task = nil
             self.analysisJob.readerWait.take()?.cancel()
             self.startBackgroundWork()
+            self.startExplanation()
         }
+    }
+
+    private func startExplanation() {
+        guard self.analysisJob.explanation == nil, !self.isStopping,
+            let start = self.loop.read({ $0.nextExplanationMillis })
+        else { return }
+        let wait: Int64 = max(start, self.nowMillis) - self.nowMillis
+        self.analysisJob.explanation = Task {
+            try? await Task.sleep(for: .milliseconds(wait))
+            if !Task.isCancelled { await self.explain() }
+            guard !Task.isCancelled else { return }
+            self.analysisJob.explanation = nil
+            self.startBackgroundWork()
+            self.startExplanation()
+        }
+    }
+
+    private func explain() async {
+        guard let request = self.loop.takeExplanationRequest() else { return }
+        let before: Duration = self.explanationThread.cpuTime
+        let reasons: KnownReasons = await self.explanationThread.run { [request = consume request] in request.run() }
+        guard !Task.isCancelled else { return }
+        let time: Duration = self.explanationThread.cpuTime - before
+        self.metrics.observe(.backgroundWork, ["explanation"], time.inSeconds)
+        self.loop.receive(reasons, took: time, untilMillis: self.nowMillis)
     }
 
     private func analyze() async {

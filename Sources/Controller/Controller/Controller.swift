@@ -37,6 +37,7 @@ public actor Controller {
     var analysisJob = BackgroundJob()
     var packingSchedule = PackingSchedule()
     let analysisThread = Background("analysis")
+    let explanationThread: Background = Background("explanation")
     let statusThread = Background("status")
     private let placementSignal = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
     nonisolated let queue: CallQueue
@@ -364,6 +365,9 @@ public actor Controller {
     /// Records the duration of an import or a scheduling cycle. Its CPU time delays the next import.
     private func noteWork(_ watch: Stopwatch, _ family: Metrics.Family) {
         self.importPace.took(watch.cpuTime, until: .now)
+        if let start = self.importPace[.usual].nextStart {
+            self.loop.putOffCycles(untilMillis: Int64((start - self.began) / .milliseconds(1)))
+        }
         self.metrics.observe(family, [], watch.elapsed.inSeconds)
     }
 

@@ -92,7 +92,7 @@ extension CapacityPlanner {
         _ gangs: [CapacityDemand.Gang], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
     ) throws(RefusedPlan) -> UseOfExistingNodes {
         let (snapshot, members) = (trial.original, gangs.flatMap(\.pods))
-        var (left, capacity, markets) = (available, trial.unheldCapacity, trial.markets(of: members))
+        var (left, capacity, markets) = (available, trial.unheldCapacity(), trial.markets(of: members))
         var (planned, existing, buyerCount): ([Int: NodeName], UseOfExistingNodes, Int) = ([:], UseOfExistingNodes(), 0)
         var emptyPrices: [NodeName: Int64] = self.nodePrices
         for pod in snapshot.pods where !emptyPrices.isEmpty && pod.usesDevices && !pod.isDaemonOrStaticPod {

@@ -135,12 +135,12 @@ public struct CapacityPlanner: Sendable {
     ) throws(RefusedPlan) -> Double {
         let snapshot = trial.original
         // The nodes that were bought for earlier work may have capacity left.
-        if trial.boughtNodeCount > 0 { try trial.replan() }
+        try trial.placeOnLeftovers(wave.pods)
         let nodeCount: Int = trial.boughtNodeCount
         trial.withheld.formUnion(wave.singles)
         try self.buyGangs(wave.gangs, &available, &trial, &refusals)
         trial.withheld.subtract(wave.singles)
-        if trial.boughtNodeCount > nodeCount, !wave.singles.isEmpty { try trial.replan() }
+        if trial.boughtNodeCount > nodeCount { try trial.placeOnLeftovers(wave.singles) }
         let singles = Dictionary(grouping: wave.singles) {
             DeadlineTerms(of: [$0], in: snapshot, interruptions: self.interruptions, atSeconds: now)
         }

@@ -19,6 +19,9 @@ struct PurchaseTrial {
     /// gets a unique value.
     private let domainLabels: [String]
 
+    /// Nil unless it was asked for since the last change of the cluster.
+    private var unheld: UnheldCapacity?
+
     private struct BoughtNode {
         var state: NodeState
         var offering: Int
@@ -33,6 +36,7 @@ struct PurchaseTrial {
         self.base = trial
         self.base.pods = self.original.pods
         self.base.start(plan.assignments)
+        if !plan.pending.isEmpty { self.base.prepareForCopies() }
     }
 
     private var pods: [PodState] { self.base.pods }
@@ -59,6 +63,7 @@ struct PurchaseTrial {
     @discardableResult
     mutating func add(_ launches: [Launch], for group: PodGroupKey?) -> [NodeName] {
         let first: Int = self.bought.count
+        self.unheld = nil
         for launch in launches {
             self.launchCount += 1
             for _ in 0..<launch.count {
@@ -102,7 +107,11 @@ struct PurchaseTrial {
     /// The cluster with the bought nodes.
     var snapshot: ClusterSnapshot { self.trial.snapshot }
 
-    var unheldCapacity: UnheldCapacity { UnheldCapacity(self.trial) }
+    mutating func unheldCapacity() -> UnheldCapacity {
+        let capacity: UnheldCapacity = self.unheld ?? UnheldCapacity(self.trial)
+        self.unheld = capacity
+        return capacity
+    }
 
     func markets(of pods: [Int]) -> ServiceMarkets { ServiceMarkets(of: pods.map { self.pods[$0] }, in: self.snapshot) }
 
@@ -112,7 +121,30 @@ struct PurchaseTrial {
     mutating func replan(holding nodes: [Int: NodeName] = [:]) throws(RefusedPlan) {
         var trial: Trial = self.trial
         for (pod, node) in nodes { trial.pods[pod].boughtNode = node }
-        self.base.start(try trial.starts())
+        let starts: [Assignment] = try trial.starts()
+        self.base.start(starts)
+        if !starts.isEmpty { self.unheld = nil }
+    }
+
+    /// Like `replan`, for pods that fitted nowhere before the purchases. Most such calls need no plan: these pods can only
+    /// use what is left of the new nodes, or nodes that the buyers had reserved.
+    mutating func placeOnLeftovers(_ pods: [Int]) throws(RefusedPlan) {
+        let waiting: [PodState] = pods.filter(self.isPending).map { self.pods[$0] }
+        guard !self.bought.isEmpty, !waiting.isEmpty else { return }
+        let released: [Int] = self.base.releasedNodes.compactMap(self.original.nodeIndex)
+        var left: [NodeName: NodeState] = Dictionary(
+            (self.bought.map(\.state) + released.map { self.original.nodes[$0] }).map { ($0.name, $0) }
+        ) { $1 }
+        for pod in self.pods {
+            guard let name = pod.node, let before = left[name]?.allocatable else { continue }
+            for entry in pod.requests.entries {
+                left[name]?.allocatable[entry.name] = max(0, before[entry.name] - entry.amount)
+            }
+        }
+        func mayStart(_ pod: PodState) -> Bool {
+            pod.followsOtherPods || pod.claimsDevices || left.values.contains(where: pod.couldUseDevices)
+        }
+        if waiting.contains(where: mayStart) { try self.replan() }
     }
 
     /// Like `replan`, but each pod first tries the node that the search chose for it.
@@ -136,13 +168,15 @@ struct PurchaseTrial {
         else { return [] }
         var trial: Trial = self.trial
         trial.withheld.subtract(waiting)
-        return try trial.plan().pending.filter { $0.reason == .aboveGuarantee && waiting.contains($0.pod) }
+        return try trial.podsAboveGuarantee().filter { waiting.contains($0.pod) }
     }
 
     /// Removes bought nodes that are still empty.
     mutating func dropUnusedNodes() {
         let used = Set(self.pods.compactMap(\.node))
+        guard self.bought.contains(where: { !used.contains($0.state.name) }) else { return }
         self.bought.removeAll { !used.contains($0.state.name) }
+        self.unheld = nil
     }
 
     /// If exactly one gang uses a bought node, attributes the node to that gang. The planner may have placed a gang on

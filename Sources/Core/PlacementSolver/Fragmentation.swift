@@ -4,51 +4,40 @@ import SchedulingModel
 enum Fragmentation {
     /// See `SolverState.fragmentedDevices`.
     static func fragmentedDevices(_ state: inout SolverState) -> Double {
-        let countByShape = Self.devicePodsByShape(&state)
-        let frequent = countByShape.indices.filter { countByShape[$0] > 0 }
-            .sorted { (countByShape[$0], $1) > (countByShape[$1], $0) }.prefix(64)
-        let total = frequent.reduce(0) { $0 + countByShape[$1] }
+        let frequent: [(shape: Int, count: Int)] = Self.demands(state).prefix(64).map {
+            (state.shape(of: $0.pod), $0.count)
+        }
+        let total = frequent.reduce(0) { $0 + $1.count }
         guard total > 0 else { return 0 }
         var fragmented = 0.0
         for node in 0..<state.nodeCount {
             let idle = state.idleDevices(on: node)
             guard idle > 0 else { continue }
             var unusable = 0
-            for shape in frequent where !Self.fitsAlone(shape, on: node, state) { unusable += countByShape[shape] }
+            for (shape, count) in frequent where !Self.fitsAlone(shape, on: node, state) { unusable += count }
             fragmented += Double(idle) * Double(unusable) / Double(total)
         }
         return fragmented
     }
 
-    /// The number of pods with devices per shape. Bound pods are counted by kind, so that they need not be examined one
-    /// by one.
-    private static func devicePodsByShape(_ state: inout SolverState) -> [Int] {
-        var countByKind = [Int](repeating: 0, count: state.occupancy.places.kinds.kinds.count)
-        var countByShape: [Int] = []
-        func add(_ count: Int, _ shape: Int) {
-            while countByShape.count <= shape { countByShape.append(0) }
-            countByShape[shape] += count
-        }
-        var firsts: [(pod: Int, kind: Int)] = []
-        for pod in state.occupancy.places.bookings.indices {
-            let kind = Int(state.occupancy.places.bookings[pod].kind)
-            if kind >= 0 {
-                if countByKind[kind] == 0, state.occupancy.places.kinds.kinds[kind].deviceRequestCount > 0 {
-                    // In pod order, because that determines the numbers of the shapes.
-                    _ = state.shape(of: pod)
-                    firsts.append((pod, kind))
-                }
-                countByKind[kind] += 1
-                continue
+    /// One pod of each demand for devices, the most frequent first. Bound pods are counted by kind, so that they need
+    /// not be compared one by one.
+    private static func demands(_ state: SolverState) -> [(pod: Int, count: Int)] {
+        let pods: [PodState] = state.snapshot.pods
+        var demands: [(pod: Int, count: Int)] = []
+        var numbers: [PodDemand: Int] = [:]
+        var numberByKind: [Int32: Int] = [:]
+        for pod in pods.indices where !pods[pod].deviceRequests.isEmpty {
+            let kind: Int32 = state.occupancy.places.bookings[pod].kind
+            let number: Int = numberByKind[kind] ?? numbers[PodDemand(pods[pod])] ?? demands.count
+            if number == demands.count {
+                numbers[PodDemand(pods[pod])] = number
+                demands.append((pod, 0))
             }
-            let known = state.classes.known(pod)
-            let asks =
-                known >= 0
-                ? state.classes.rules[known].deviceRequestCount > 0 : !state.snapshot.pods[pod].deviceRequests.isEmpty
-            if asks { add(1, state.shape(of: pod)) }
+            if kind >= 0 { numberByKind[kind] = number }
+            demands[number].count += 1
         }
-        for (pod, kind) in firsts { add(countByKind[kind], state.shape(of: pod)) }
-        return countByShape
+        return demands.sorted { ($0.count, $1.pod) > ($1.count, $0.pod) }
     }
 
     private static func fitsAlone(_ shape: Int, on node: Int, _ state: SolverState) -> Bool {

@@ -9,6 +9,15 @@ struct SpreadCount {
         let constraints: ConstraintsBox
     }
 
+    /// What decides which nodes count. Many workloads share it.
+    struct Nodes: Hashable {
+        /// The constraint's own key is first.
+        let topologyKeys: [String]
+        /// Nil if the constraint ignores them.
+        let selection: SchedulingConstraints?
+        let tolerations: [Toleration]?
+    }
+
     /// The domain of each node; nil for a node that does not count.
     var domains: [String?]
     var counts: [String: Int] = [:]
@@ -55,7 +64,12 @@ extension PlanReplay {
         return count.counts
     }
 
-    private func emptyCount(_ key: SpreadCount.Key, among all: [TopologySpreadConstraint]) -> SpreadCount {
+    private mutating func emptyCount(_ key: SpreadCount.Key, among all: [TopologySpreadConstraint]) -> SpreadCount {
+        let nodes: SpreadCount.Nodes = SpreadCount.Nodes(
+            topologyKeys: [key.constraint.topologyKey] + all.map(\.topologyKey),
+            selection: key.constraint.honorsNodeAffinity ? key.constraints.value.selectionBySpec : nil,
+            tolerations: key.constraint.honorsNodeTaints ? key.constraints.value.tolerations : nil)
+        if let known = self.emptySpreadCounts[nodes] { return known }
         var count = SpreadCount(domains: Array(repeating: nil, count: self.snapshot.nodes.count))
         // Nodes are accessed by index, because copying them would take most of the time.
         for node in self.snapshot.nodes.indices {
@@ -66,6 +80,7 @@ extension PlanReplay {
             count.domains[node] = value
             count.counts[value] = 0
         }
+        self.emptySpreadCounts[nodes] = count
         return count
     }
 

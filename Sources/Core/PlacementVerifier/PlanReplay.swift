@@ -28,6 +28,7 @@ package struct PlanReplay {
     /// The nodes with each value of a label. Only for the topology keys of assigned pods' affinity and anti-affinity.
     private(set) var nodesByLabel: [String: [String: [Int]]] = [:]
     var spreadCounts: [SpreadCount.Key: SpreadCount] = [:]
+    var emptySpreadCounts: [SpreadCount.Nodes: SpreadCount] = [:]
     /// Members of groups whose required affinity was not satisfied when they were assigned.
     package private(set) var unmetAffinity: [Int] = []
 

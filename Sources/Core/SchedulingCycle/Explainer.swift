@@ -10,6 +10,8 @@ struct Explainer {
     /// Diagnoses pending pods against the cluster as it was before this cycle's decisions.
     @Indirect private var onFacts: Diagnosis
     private let detail: PlanDetail
+    private let diagnosedPods: Set<PodKey>?
+    private let knownReasons: [PodKey: PendingPod]
     /// The explanations. Pods refer to them by index, because most explanations apply to many pods.
     private var answers: [Diagnosis.Explanation] = [Self.unexplained]
     /// For each pod index, the position of the pod's explanation in `answers`, or -1. Empty if only decisions are wanted.
@@ -31,6 +33,7 @@ struct Explainer {
 
     init(facts: SolverState, configuration: PlannerConfiguration, rules: QueueRules) {
         self.detail = configuration.detail
+        (self.diagnosedPods, self.knownReasons) = (configuration.diagnosedPods, configuration.knownReasons)
         self.answerByPod = Array(
             repeating: -1, count: configuration.detail > .decisions ? facts.snapshot.pods.count : 0)
         self.onFacts = Diagnosis(state: facts, configuration: configuration, rules: rules)
@@ -72,22 +75,24 @@ struct Explainer {
     /// Returns false if pods placed since then may have made a node suitable (pod affinity), or if the pod has a
     /// nominated node.
     mutating func reuseRefusal(of pod: Int, by state: inout SolverState) -> Bool {
-        guard !self.knownRefusals.isEmpty else { return false }
+        guard !self.lastRefusals.isEmpty else { return false }
         let key = RefusalKey(pod, &state)
-        guard state.snapshot.pods[pod].nominatedNode == nil, let known = self.knownRefusals[key],
-            !state.snapshot.pods[pod].followsOtherPods || self.lastRefusals[key] == state.checkpoint
+        guard state.snapshot.pods[pod].nominatedNode == nil, let last = self.lastRefusals[key],
+            !state.snapshot.pods[pod].followsOtherPods || last == state.checkpoint
         else { return false }
-        self.setAnswer(known, of: pod)
+        self.answer(pod, key, refusedBy: &state)
         return true
     }
 
     mutating func explain(_ pod: Int, refusedBy state: inout SolverState) {
         let key = RefusalKey(pod, &state)
         self.lastRefusals[key] = state.checkpoint
-        if let known = self.knownRefusals[key] {
-            self.setAnswer(known, of: pod)
-            return
-        }
+        self.answer(pod, key, refusedBy: &state)
+    }
+
+    private mutating func answer(_ pod: Int, _ key: RefusalKey, refusedBy state: inout SolverState) {
+        guard self.needsDiagnosis(pod) else { return self.noteKnownReasons(of: [pod]) }
+        if let known = self.knownRefusals[key] { return self.setAnswer(known, of: pod) }
         self.diagnosisCount += 1
         if self.detail == .reasons {
             self.note([pod], self.explanation(of: pod, refusedBy: state))
@@ -95,6 +100,28 @@ struct Explainer {
             self.setAnswer(Self.unexplainedAnswer, of: pod)
         }
         self.knownRefusals[key] = self.explanationNumber(of: pod) ?? Self.unexplainedAnswer
+    }
+
+    /// See `PlannerConfiguration.diagnosedPods`. Volumes, claims and refusals can be obstacles that no new node removes.
+    func needsDiagnosis(_ index: Int) -> Bool {
+        guard self.detail == .reasons, let diagnosed = self.diagnosedPods else { return true }
+        let pod: PodState = self.onFacts.search.state.snapshot.pods[index]
+        return diagnosed.contains(pod.key) || pod.claimsDevices || pod.holdsPortsOrVolumes
+            || pod.constraints.volumes != .none || pod.constraints.refusedController != nil
+    }
+
+    private mutating func noteKnownReasons(of pods: [Int]) {
+        for pod in pods {
+            guard let known = self.knownReasons[self.onFacts.search.state.snapshot.pods[pod].key] else {
+                self.setAnswer(Self.unexplainedAnswer, of: pod)
+                continue
+            }
+            self.note(
+                [pod],
+                Diagnosis.Explanation(
+                    reason: known.reason, evidence: known.evidence, fix: known.fix,
+                    fixTakesPlannedRoom: known.fixTakesPlannedRoom, fixNodes: known.fixNodes))
+        }
     }
 
     private mutating func explanation(of pod: Int, refusedBy state: SolverState) -> Diagnosis.Explanation {
@@ -122,6 +149,7 @@ struct Explainer {
         if case .satisfied = outcome {
             return self.explainLeftOver(pods, of: group, refusedBy: state)
         }
+        if outcome == .noRoom, !pods.contains(where: self.needsDiagnosis) { return self.noteKnownReasons(of: pods) }
         let key = outcome == .noRoom ? key : nil
         if let known = key.flatMap({ self.knownGangRefusals[$0] }), known.answers.count == pods.count {
             return self.note(pods, of: group, like: known)
@@ -282,6 +310,7 @@ struct Explainer {
     /// no longer fail.
     mutating func forgetRefusals() {
         self.knownRefusals.removeAll()
+        self.lastRefusals.removeAll()
         self.knownGangRefusals.removeAll()
     }
 

@@ -37,7 +37,7 @@ public struct Planner: Sendable {
         _ snapshot: ClusterSnapshot, on compiled: inout CompiledCluster, after changes: SnapshotChanges? = nil,
         atSeconds now: Int64
     ) throws(RefusedPlan) -> Plan {
-        try self.verifiedPlan(compiled.facts(of: snapshot, after: changes), atSeconds: now)
+        try self.plan(compiled.facts(of: snapshot, after: changes), atSeconds: now)
     }
 
     /// Like `plan(_:on:after:atSeconds:)` at an unknown time.
@@ -47,14 +47,14 @@ public struct Planner: Sendable {
         try self.plan(snapshot, on: &compiled, after: changes, atSeconds: 0)
     }
 
-    private func verifiedPlan(
-        _ facts: SolverState, atSeconds now: Int64
+    /// - Parameter memory: The counts that are known already.
+    func plan(
+        _ facts: SolverState, memory: QueueMemory = QueueMemory(), atSeconds now: Int64
     ) throws(RefusedPlan) -> Plan {
         let facts = Self.prepared(facts)
         let verifier = PlacementVerifier(snapshot: facts.snapshot)
-        return try self.plan(facts, atSeconds: now) { plan in
-            (self.configuration.detail == .reasons
-                ? verifier.violations(in: plan) : verifier.violations(ofDecisionsIn: plan))
+        return try self.plan(facts, memory: memory, atSeconds: now) { plan in
+            (self.configuration.isReported ? verifier.violations(in: plan) : verifier.violations(ofDecisionsIn: plan))
                 + verifier.violations(ofReservationsIn: plan, atSeconds: now)
         }
     }
@@ -66,10 +66,13 @@ public struct Planner: Sendable {
     }
 
     func plan(
-        _ facts: SolverState, atSeconds now: Int64, verifiedBy verify: (Plan) -> [Violation]
+        _ facts: SolverState, memory: QueueMemory = QueueMemory(), atSeconds now: Int64,
+        verifiedBy verify: (Plan) -> [Violation]
     ) throws(RefusedPlan) -> Plan {
         var facts = facts
-        return try Self.contained(&facts, verifiedBy: verify) { self.unverifiedPlan($0, without: $1, atSeconds: now) }
+        return try Self.contained(&facts, verifiedBy: verify) {
+            self.unverifiedPlan($0, memory: memory, without: $1, atSeconds: now)
+        }
     }
 
     /// Plans until `verify` finds no violation. Each refusal sets aside the workloads that it names.
@@ -103,9 +106,11 @@ public struct Planner: Sendable {
     }
 
     private func unverifiedPlan(
-        _ facts: SolverState, without containment: Containment = Containment(), atSeconds now: Int64 = 0
+        _ facts: SolverState, memory: QueueMemory = QueueMemory(), without containment: Containment = Containment(),
+        atSeconds now: Int64 = 0
     ) -> Plan {
         var cycle = PlanningCycle(facts, self.configuration, atSeconds: now)
+        cycle.memory = memory
         let before = ClusterFigures(cycle.state)
         cycle.placeDemand(without: containment)
         var plan = cycle.makePlan(before: before)

@@ -31,12 +31,26 @@ public struct PlannerConfiguration: Hashable, Sendable {
     /// trial placement; a gang counts as twenty. One search gets at most an eighth. See `Plan.summary.searchLimitReached`.
     public var preemptionStepLimit = 40_000
     package var detail: PlanDetail = .reasons
+    /// The pods for which the plan finds out what the nodes lack, which takes a look at every node. Nil for all.
+    ///
+    /// Another pod gets its `knownReasons`, or counts as short of some resource. So the plan still says for which pods new
+    /// nodes would help.
+    package var diagnosedPods: Set<PodKey>?
+    package var knownReasons: [PodKey: PendingPod] = [:]
     /// Nil for a real plan.
     var trial: TrialTerms?
     /// Whether `StateChecks` recount the solver's state after each placement, which takes quadratic time.
     var recountsEachStep = true
 
     public init() {}
+
+    /// Whether people may read the plan, and not only other code.
+    var isReported: Bool { self.detail == .reasons && self.trial == nil }
+
+    /// Leaves out the searches that only a report needs.
+    package mutating func skipReports() {
+        (self.diagnosedPods, self.searchesFixes, self.provesBound) = ([], false, false)
+    }
 }
 
 /// What a preemptor compares its victims with. See `Plan.deferredPreemptors`.

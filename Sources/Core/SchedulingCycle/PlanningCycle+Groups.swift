@@ -17,7 +17,7 @@ extension PlanningCycle {
             }
             if hasDemand { placements.append(self.placement(of: top, pods: pods, &predictor, &ranks)) }
         }
-        return placements
+        return self.snapshot.hasFixedSlots ? placements.sorted { $0.group < $1.group } : placements
     }
 
     mutating func placement(

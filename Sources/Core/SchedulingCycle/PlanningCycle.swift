@@ -33,6 +33,10 @@ struct PlanningCycle {
     ///   - now: Seconds since 1970; 0 if unknown.
     init(_ facts: SolverState, _ configuration: PlannerConfiguration, atSeconds now: Int64 = 0) {
         self.init(deciding: facts, configuration, atSeconds: now)
+        // A fix may move running pods, and each search for one has its own copy of the state.
+        if configuration.searchesFixes, configuration.diagnosedPods?.isEmpty != true, !self.state.demand().isEmpty {
+            self.state.indexSelectedLabels()
+        }
         self._facts = Indirect(wrappedValue: self.state)
         self.explainer = Explainer(facts: self.state, configuration: configuration, rules: self.rules)
     }
@@ -263,7 +267,7 @@ struct PlanningCycle {
         }
         plan.summary = self.summary(before: before)
         plan.summary.pendingPods = plan.pending.count
-        if self.configuration.detail == .reasons { self.addFreeCapacity(for: pending.pods, to: &plan) }
+        if self.configuration.isReported { self.addFreeCapacity(for: pending.pods, to: &plan) }
         self.addQueue(to: &plan)
         return plan
     }
@@ -292,10 +296,7 @@ struct PlanningCycle {
         summary.acceleratorsAllocatable = after.allocatable
         summary.acceleratorsAllocatedBefore = before.allocated
         summary.acceleratorsAllocatedAfter = after.allocated
-        // The figure compiles the shape of every running workload, and only reports show it.
-        if self.configuration.detail == .reasons, self.configuration.trial == nil {
-            summary.fragmentedAccelerators = self.state.fragmentedDevices()
-        }
+        if self.configuration.isReported { summary.fragmentedAccelerators = self.state.fragmentedDevices() }
         summary.placedPods = self.placedPods.count
         summary.searchLimitReached = self.state.searchLimitReached || self.preemptionLimitReached
         summary.fixLimitReached = self.explainer.fixLimitReached
@@ -306,7 +307,7 @@ struct PlanningCycle {
             case .bound, .pending, .invalid: break
             }
         }
-        summary.demand = self.servedDemand()
+        if self.configuration.trial == nil { summary.demand = self.servedDemand() }
         return summary
     }
 

@@ -11,7 +11,7 @@ extension PodState {
         @usableFromInline var deviceRequests: [DeviceRequest]
         @usableFromInline var knownDevices: [DeviceAssignment]
         var claimedDevices: [ClaimedDevice] = []
-        var boxedConstraints: ConstraintsBox?
+        @usableFromInline var boxedConstraints: ConstraintsBox?
         @usableFromInline var group: PodGroupKey?
         var rank: Int?
         @usableFromInline var isTerminating: Bool

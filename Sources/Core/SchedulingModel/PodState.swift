@@ -66,7 +66,10 @@ public struct PodState: Hashable, Sendable {
         set { self.ownStorage().fields.claimedDevices = newValue }
     }
     public var constraints: SchedulingConstraints {
-        get { self.boxedConstraints?.value ?? SchedulingConstraints() }
+        @inlinable _read {
+            let box: ConstraintsBox = self.boxedConstraints ?? .empty
+            yield box.value
+        }
         set { self.boxedConstraints = ConstraintsBox(newValue) }
     }
     /// Whether the pod uses host ports. Cheaper than reading `constraints`, which creates an empty value for a pod
@@ -135,7 +138,7 @@ public struct PodState: Hashable, Sendable {
     /// Nil if the pod has no constraints, which is the usual case. This saves memory, because pods make up most of a
     /// large snapshot. Equality first compares the references, and then the values without a copy.
     public private(set) var boxedConstraints: ConstraintsBox? {
-        get { self.storage.fields.boxedConstraints }
+        @inlinable get { self.storage.fields.boxedConstraints }
         set { self.ownStorage().fields.boxedConstraints = newValue }
     }
     /// The leaf group that the pod is a member of.
@@ -271,10 +274,10 @@ public struct WorkDeadline: Hashable, Sendable {
 
 /// Holds scheduling constraints on the heap, so that `PodState` stays small and pods can share them.
 public final class ConstraintsBox: Hashable, Sendable {
-    package let value: SchedulingConstraints
+    @usableFromInline package let value: SchedulingConstraints
 
     /// A box without constraints, for use in place of nil.
-    package static let empty = ConstraintsBox()
+    @usableFromInline package static let empty = ConstraintsBox()
 
     private init() { self.value = SchedulingConstraints() }
 
@@ -358,6 +361,21 @@ public struct SchedulingConstraints: Hashable, Sendable {
     public var selectsEveryNode: Bool {
         self.nodeSelector.isEmpty && self.requiredNodeAffinity == nil && !self.avoidsSpot && !self.avoidsPaidNodes
             && self.leastEndSeconds == .min
+    }
+
+    /// Only the constraints that `selectsBySpec` reads. Pods of many workloads have equal ones.
+    package var selectionBySpec: SchedulingConstraints {
+        var selection: SchedulingConstraints = SchedulingConstraints()
+        (selection.nodeSelector, selection.requiredNodeAffinity) = (self.nodeSelector, self.requiredNodeAffinity)
+        return selection
+    }
+
+    /// Only the constraints that `selects` reads.
+    package var selection: SchedulingConstraints {
+        var selection: SchedulingConstraints = self.selectionBySpec
+        (selection.avoidsSpot, selection.avoidsPaidNodes) = (self.avoidsSpot, self.avoidsPaidNodes)
+        selection.leastEndSeconds = self.leastEndSeconds
+        return selection
     }
 
     /// Whether the node's labels and name match nodeSelector and required node affinity.

@@ -159,6 +159,7 @@ extension ResourceName {
     /// Whether units of this resource are accelerators (devices, slots or slices). Known vendors are recognized by the
     /// names of their device plugins' resources, others by the last part of the name.
     public var isAccelerator: Bool {
+        if self == .nvidiaGPU { return true }
         guard let slash = self.rawValue.utf8.firstIndex(of: UInt8(ascii: "/")) else { return false }
         let domain = self.rawValue[..<slash]
         let suffix = self.rawValue[self.rawValue.utf8.index(after: slash)...]

@@ -60,7 +60,20 @@ extension ChaosWorld {
         self.replicas[index].isAnalyzing = false
         self.replicas[index].loop.noteAnalysis(
             took: .milliseconds(self.analysisMillis), untilMillis: self.now + self.replicas[index].clockOffset)
+        self.explain(for: index)
         self.startAnalysis(of: index)
+    }
+
+    /// The result arrives while the next analyses run.
+    private mutating func explain(for index: Int) {
+        let (offset, end): (Int64, Int64) = (self.replicas[index].clockOffset, self.now + 1000)
+        guard self.replicas[index].loop.nextExplanationMillis ?? .max <= self.now + offset,
+            let reasons = self.replicas[index].loop.takeExplanationRequest()?.run()
+        else { return }
+        let result: AnalysisResult = AnalysisResult {
+            $0.receive(reasons, took: .milliseconds(100), untilMillis: end + offset)
+        }
+        self.queue.schedule(.receive(index, generation: self.replicas[index].generation, result), atMillis: end)
     }
 }
 

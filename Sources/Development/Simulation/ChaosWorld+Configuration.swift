@@ -16,6 +16,7 @@ extension ChaosWorld {
         self.shortenWaits(of: &configuration)
         configuration.planner.searchesFixes = self.searchesFixes
         configuration.planner.provesBound = self.searchesFixes
+        if self.repeatsReasons { configuration.explainedPairLimit = 0 }
         if self.hasStreams { configuration.planner.queue.ownerLabel = "app" }
         if self.hasTeams {
             configuration.planner.queue.ownerLabel = SimulatedWorkload.teamLabel

@@ -99,6 +99,8 @@ struct ChaosWorld {
     let hasModels: Bool
     /// Whether plans have fixes and bounds. These are slow, and only advice.
     let searchesFixes: Bool
+    /// Whether each backlog counts as large, so that the analyses leave its explanation to a separate pass.
+    let repeatsReasons: Bool
     /// The CPU time that an analysis is said to take, which sets the pauses: none, 1 and 4 s, or 1.5 and 30 s.
     let analysisMillis: Int
     /// The random streams of the parts that this world has.
@@ -181,6 +183,7 @@ struct ChaosWorld {
         self.hasLateMembers = hasEverything || seed % 8 == 5
         self.nodesStartInParts = seed % 4 == 3 && !options.isFaultless
         self.searchesFixes = seed % 10 == 9
+        self.repeatsReasons = seed % 7 == 3
         self.analysisMillis = options.analysisMillis ?? [0, 40, 40, 300, 300, 300, 300, 300][Int(seed % 23 % 8)]
         self.generator = SeededGenerator(seed: seed)
         self.script = SeededGenerator(seed: seed ^ 0x7363_7269_7074)

@@ -51,11 +51,19 @@ package struct PurchaseWaits: Sendable {
     /// When a wait ends although no event may come.
     var deadlines: [Instant] { [self.graceEnd, self.nextLateTime].compactMap(\.self) }
 
-    /// What the first cycle of another loop is to know. That loop has ordered nothing yet.
+    /// What the first cycle of another loop is to know. That loop has ordered nothing yet. No time passes in between,
+    /// so a pod for which nothing is for sale is done waiting even if it has not asked to preempt so far.
     var findings: PurchaseWaits {
         var findings: PurchaseWaits = self
         (findings.podsAwaitingNodes, findings.graceEnd) = ([], nil)
-        for pod in self.entries.keys { findings.entries[pod]?.lastComing = nil }
+        for (pod, entry) in self.entries {
+            findings.entries[pod]?.lastComing = nil
+            guard case .unavailable(let unserved)? = entry.supply,
+                ![.waitsForSpot, .leftToAutoscaler].contains(unserved.reason)
+            else { continue }
+            findings.entries[pod]?.lateTime = entry.lateTime ?? .max
+            findings.podsDoneWaiting.insert(pod)
+        }
         return findings
     }
 

@@ -61,7 +61,7 @@ extension Purchasing {
     ) throws(RefusedPlan) -> [RejectionReason] {
         // The question is only whether it fits, so no rule of the queue applies.
         let alone: ClusterSnapshot = ClusterSnapshot(nodes: [node], pods: [pod], topology: view.topology)
-        let plan = try Trial(alone, PlannerConfiguration(), atSeconds: view.wallSeconds).plan()
+        let plan = try Trial(alone, PlannerConfiguration(), atSeconds: view.wallSeconds).plan(diagnosing: [pod.key])
         return plan.pending.first?.evidence.bestNodeReasons ?? []
     }
 }

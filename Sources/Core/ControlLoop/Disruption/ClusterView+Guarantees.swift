@@ -37,17 +37,16 @@ extension ClusterView {
     /// - Parameters:
     ///   - earlier: The victims of other evictions that are about to begin.
     ///   - claimants: The places for which a take-back is. Their pods may turn their own team's work into borrowers.
-    /// - Complexity: O(pods).
+    /// - Complexity: Linear in the pods of the victims' owners.
     func areBorrowers(
         _ victims: Set<PodKey>, for purpose: ExcessLedger.Purpose, after earlier: Set<PodKey> = [],
         beside claimants: [Assignment] = []
     ) -> Bool {
         let policy: QueuePolicy = self.configuration.planner.queue
         let owners: Set<String> = Set(victims.compactMap { self.pods[$0].map { policy.owner(of: $0.state) } })
-        let holders: [PodState] = self.pods.values.compactMap { pod in
+        let holders: [PodState] = owners.flatMap(self.cluster.pods(ofOwner:)).compactMap { pod in
             let key: PodKey = pod.state.key
-            guard owners.contains(policy.owner(of: pod.state)),
-                pod.state.node != nil || self.holdsPinnedNode(pod, self.now),
+            guard pod.state.node != nil || self.holdsPinnedNode(pod, self.now),
                 !pod.state.isTerminating, !earlier.contains(key)
             else { return nil }
             var state: PodState = pod.state
@@ -67,7 +66,7 @@ extension ClusterView {
         }
         return !holders.isEmpty
             && ExcessLedger.allows(
-                evicting: victims, for: purpose, among: holders + coming, self.gangs, budgets: self.budgets,
+                evicting: victims, for: purpose, among: holders + coming, self.gangs, budgets: self.cluster.budgetIndex,
                 GPUModels(policy, nodes: self.nodes.values), policy)
     }
 }

@@ -31,6 +31,8 @@ extension ControlLoop {
     /// The quick half of a cycle. The `Analysis` is the other half.
     private mutating func placeChangedWork(after changes: SnapshotChanges?, _ now: Instant) {
         if changes?.isEmpty != true { self.analyses.noteNews() }
+        let arrivals: [PodKey] = (changes?.pods ?? []).filter { $0.node == nil && !self.placer.isWaiting($0.key) }.map(
+            \.key)
         self.placer.take(self.kept.snapshot.whole, after: changes)
         let asked = self.outbox.podActions.count
         var outcome: PlanOutcome
@@ -46,6 +48,7 @@ extension ControlLoop {
         self.carryOut(outcome, now)
         self.outbox.record(self.records(ofActionsFrom: asked, now))
         self.lastPlacement = (self.cycleCount, now, outcome)
+        for pod in arrivals where self.placer.hasNoPlace(for: pod) { self.analyses.hasArrivals = true }
     }
 
     /// Both halves at once, with one plan of the whole cluster.
@@ -61,7 +64,8 @@ extension ControlLoop {
             outcome = PlanOutcome(error)
         }
         self.carryOut(outcome, now)
-        self.publish(self.analysis(of: outcome, snapshot, isNews: changes?.isEmpty != true, now), now)
+        let analysis: Analysis = self.analysis(of: outcome, snapshot, isNews: changes?.isEmpty != true, now)
+        self.publish(analysis, now)
         let records = self.records(ofActionsFrom: asked, now)
         self.published?.decisions = records
     }

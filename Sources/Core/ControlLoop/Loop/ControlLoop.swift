@@ -64,6 +64,8 @@ public struct ControlLoop: Sendable {
     var methods: MoveMethods = MoveMethods()
     var startTimeouts = StartTimeouts()
     private var cycleDueMillis: Instant?
+    /// See `putOffCycles`.
+    private var cyclePauseEnd: Instant = .min
     /// When the last cycle ran.
     private(set) var cycleMillis = Instant.min
     var cycleCount: UInt64 = 0
@@ -72,10 +74,13 @@ public struct ControlLoop: Sendable {
     var kept = KeptSnapshot()
     /// The planner's indexed form of the cluster of the last plan. The search for moves and the next cycle reuse it.
     @Indirect var compiled = CompiledCluster()
-    /// If the loop `worksInBackground`, its cycles use these four, and only the copy for an analysis fills `compiled`.
+    /// The cluster of the last analysis, compiled for its trials and for those of the next.
+    var trialBase: Indirect<TrialBase> = Indirect(wrappedValue: TrialBase())
+    /// If the loop `worksInBackground`, its cycles use these five, and only the copy for an analysis fills `compiled`.
     var placer: Placer
     var analyses = Analyses()
     var analysisPace: AnalysisPace = AnalysisPace()
+    var explanations: Explanations = Explanations()
     var lastPlacement: (cycle: UInt64, time: Instant, outcome: PlanOutcome)?
     /// The time of the last event.
     var lastMillis: Instant = .min
@@ -92,6 +97,7 @@ public struct ControlLoop: Sendable {
         self.monthlyLimit = MonthlyLimit(configuration)
         self.gathering = GatheringGroups(patienceMillis: configuration.gatheringMillis)
         self.recovery = GangRecovery(configuration)
+        self.cluster.policy = configuration.planner.queue
     }
 
     /// The pod as last seen by the watch or a read.
@@ -110,7 +116,7 @@ public struct ControlLoop: Sendable {
 
     /// When `.tick` must be applied; nil if nothing is due before the next event.
     public var nextDeadlineMillis: Int64? {
-        let cycle: Instant? = self.victimClaims.deadline ?? self.cycleDueMillis
+        let cycle: Instant? = (self.victimClaims.deadline ?? self.cycleDueMillis).map { max($0, self.cyclePauseEnd) }
         var deadlines = [cycle ?? self.cycleDeadlines(after: self.cycleMillis).min()].compactMap(\.self)
         if self.isLeader {
             deadlines += self.decisions.deadlines + self.capacityDeadlines + self.holds.nominations.writeDeadlines
@@ -161,7 +167,8 @@ public struct ControlLoop: Sendable {
         self.publishReceivedAnalysis(now)
         self.releaseNominated(now)
         self.scheduleCycle(now)
-        if let due = self.cycleDueMillis, due <= now, !self.awaitsVictimClaims(now) {
+        let mayCycle: Bool = self.cyclePauseEnd <= now || events.contains(where: \.isNews)
+        if let due = self.cycleDueMillis, due <= now, mayCycle, !self.awaitsVictimClaims(now) {
             self.cycleDueMillis = nil
             self.cycleMillis = now
             self.runCycle(now)
@@ -291,6 +298,10 @@ public struct ControlLoop: Sendable {
             + self.cluster.terminations.reaching(self.configuration.leavingMillis, after: time).prefix(1).map(\.time)
     }
 
+    /// Until this time, replies and timers share one cycle. Among many preemptors a cycle is slow, and each of them has
+    /// replies. News of the cluster still gets its cycle at once, because the caller paces that.
+    package mutating func putOffCycles(untilMillis end: Int64) { self.cyclePauseEnd = Instant(millis: end) }
+
     /// Schedules a requested cycle. Events that arrive until then share that cycle.
     private mutating func scheduleCycle(_ now: Instant) {
         let request: ChangeReach? = self.outbox.takeCycleRequest()
@@ -338,5 +349,15 @@ public struct ControlLoop: Sendable {
         guard self.role == .follower else { return }
         self.holdRecord.follow(now)
         self.marketRecord.follow(now)
+    }
+}
+
+extension Event {
+    /// Whether the event comes from outside, and does not only follow from the loop's own actions or from the time.
+    fileprivate var isNews: Bool {
+        switch self {
+        case .tick, .finished, .poolFinished: false
+        default: true
+        }
     }
 }

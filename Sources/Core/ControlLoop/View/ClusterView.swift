@@ -22,6 +22,7 @@ final class ClusterView: PodLocations, Sendable {
     let launches: NodeLaunches
     let interrupted: InterruptedNodes
     let placeholders: Placeholders
+    private let trialBase: Indirect<TrialBase>
 
     init(of loop: borrowing ControlLoop, at now: Instant) {
         self.now = now
@@ -39,6 +40,7 @@ final class ClusterView: PodLocations, Sendable {
         self.launches = loop.launches
         self.interrupted = loop.interrupted
         self.placeholders = loop.placeholders
+        self.trialBase = loop.trialBase
     }
 
     var poolView: PoolView { PoolView(cluster: self.cluster, templates: self.templates, now: self.now) }
@@ -62,7 +64,9 @@ final class ClusterView: PodLocations, Sendable {
                 self.pods.values.filter { $0.state.node != nil && !$0.wasPlacedByUs && !$0.mayReserve }.map(\.state.key)
             )
         }
-        return Trial(after: plan, of: snapshot, configuration, atSeconds: self.wallSeconds, slowNodes: slowNodes)
+        return Trial(
+            after: plan, of: snapshot, configuration, atSeconds: self.wallSeconds, slowNodes: slowNodes,
+            base: self.trialBase.wrappedValue)
     }
 
     /// Nodes that must get no new pods because they are interrupted or being scaled down. The watch may not show their

@@ -12,7 +12,7 @@ extension RejectionSearch {
             for node in 0..<state.nodeCount { rejections.append(self.rejectionsAfterPlacing(others, on: node, &state)) }
             return rejections
         }
-        var states = self.filterStates(state)
+        var states = self.filterStates(&state)
         if hasNeighbours { self.numberNeighbours(in: &states, state) }
         var checked = CheckedNodes()
         for node in 0..<state.nodeCount {
@@ -82,17 +82,21 @@ extension RejectionSearch {
         }
     }
 
-    private func filterStates(_ state: SolverState) -> [FilterState] {
+    private func filterStates(_ state: inout SolverState) -> [FilterState] {
         var states = [FilterState](repeating: FilterState(), count: state.nodeCount)
         let allowed = state.classes.shapes[self.shape].allowedNodes
         let constraints = state.classes.shapes[self.shape].constraints
+        let selected: NodeBitset = state.cluster.nodeSets.selected(by: constraints.selection, state.snapshot.nodes)
+        let (hasVolumes, needsFeatures): (Bool, Bool) = (
+            constraints.volumes != .none, !constraints.nodeFeatures.isEmpty
+        )
         for node in states.indices where !allowed.contains(node) {
             var filterResult = state.cluster.nodeKinds.kindByNode[node] * 8
-            if !constraints.selectsEveryNode, constraints.selects(state.snapshot.nodes[node]) { filterResult += 1 }
-            if constraints.volumes != .none, constraints.volumes.allow(state.snapshot.nodes[node]) {
+            if selected.contains(node) { filterResult += 1 }
+            if hasVolumes, constraints.volumes.allow(state.snapshot.nodes[node]) {
                 filterResult += 2
             }
-            if constraints.missingFeature(of: state.snapshot.nodes[node]) != nil { filterResult += 4 }
+            if needsFeatures, constraints.missingFeature(of: state.snapshot.nodes[node]) != nil { filterResult += 4 }
             states[node].filterResult = filterResult
         }
         self.numberSiblings(in: &states, state)

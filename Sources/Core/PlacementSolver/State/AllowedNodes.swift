@@ -15,17 +15,16 @@ struct AllowedNodes: Equatable {
     private var aligning: NodeBitset
     private var misaligned: NodeBitset
 
-    /// - Complexity: One check per kind of nodes. Selectors, volumes and node features are checked for each node.
-    init(_ key: PodDemand, _ nodes: [NodeState], _ kinds: NodeKinds) {
+    /// - Complexity: One check per kind of nodes. Volumes and node features are checked for each node.
+    init(_ key: PodDemand, _ nodes: [NodeState], _ kinds: NodeKinds, _ sets: inout NodeSets) {
         let constraints = key.constraints
         let judgements = kinds.examples.map { KindJudgement(key, $0) }
-        let looksAtEachNode =
-            !constraints.selectsEveryNode || constraints.volumes != .none || !constraints.nodeFeatures.isEmpty
+        let looksAtEachNode = constraints.volumes != .none || !constraints.nodeFeatures.isEmpty
         let none = NodeBitset(capacity: nodes.count)
         (self.allowed, self.shared, self.softlyTainted, self.aligning, self.misaligned) = (none, none, none, none, none)
-        for (node, kind) in kinds.kindByNode.enumerated() {
-            let judgement = judgements[Int(kind)]
-            if judgement.wasMisaligned, constraints.selects(nodes[node]) { self.misaligned.insert(node) }
+        sets.selected(by: constraints.selection, nodes).forEach { node in
+            let judgement = judgements[Int(kinds.kindByNode[node])]
+            if judgement.wasMisaligned { self.misaligned.insert(node) }
             if judgement.isAllowed, !looksAtEachNode || Self.suits(nodes[node], constraints) {
                 self.allow(node, judgement)
             }
@@ -33,7 +32,7 @@ struct AllowedNodes: Equatable {
     }
 
     private static func suits(_ node: NodeState, _ constraints: SchedulingConstraints) -> Bool {
-        constraints.selects(node) && constraints.volumes.allow(node) && constraints.missingFeature(of: node) == nil
+        constraints.volumes.allow(node) && constraints.missingFeature(of: node) == nil
     }
 
     @inline(__always)
@@ -50,8 +49,9 @@ struct AllowedNodes: Equatable {
     /// Judges one node again.
     mutating func update(_ index: Int, to node: NodeState, for key: PodDemand) {
         self.changeEachSet { $0.set(index, to: false) }
+        guard key.constraints.selects(node) else { return }
         let judgement = KindJudgement(key, node)
-        if judgement.wasMisaligned, key.constraints.selects(node) { self.misaligned.insert(index) }
+        if judgement.wasMisaligned { self.misaligned.insert(index) }
         if judgement.isAllowed, Self.suits(node, key.constraints) { self.allow(index, judgement) }
     }
 

@@ -20,11 +20,13 @@ struct AllowedNodesCache: Sendable {
         if !self.entries.isEmpty { self.changes.append(change) }
     }
 
-    mutating func nodes(for demand: PodDemand, _ nodes: [NodeState], _ kinds: NodeKinds) -> AllowedNodes {
+    mutating func nodes(
+        for demand: PodDemand, _ nodes: [NodeState], _ kinds: NodeKinds, _ sets: inout NodeSets
+    ) -> AllowedNodes {
         let known = self.entries[demand]
         if let known, known.seenCount == self.changes.count { return known.nodes }
         if known == nil, self.entries.count == Self.demandLimit { self = AllowedNodesCache() }
-        var allowed = known?.nodes ?? AllowedNodes(demand, nodes, kinds)
+        var allowed = known?.nodes ?? AllowedNodes(demand, nodes, kinds, &sets)
         var changed: [Int] = []
         for change in self.changes.dropFirst(known?.seenCount ?? self.changes.count) {
             switch change {
@@ -35,7 +37,7 @@ struct AllowedNodesCache: Sendable {
             }
         }
         for node in Set(changed) { allowed.update(node, to: nodes[node], for: demand) }
-        assert(allowed == AllowedNodes(demand, nodes, kinds), "the kept nodes differ from a fresh judgement")
+        assert(allowed == AllowedNodes(demand, nodes, kinds, &sets), "the kept nodes differ from a fresh judgement")
         self.entries[demand] = (allowed, self.changes.count)
         return allowed
     }

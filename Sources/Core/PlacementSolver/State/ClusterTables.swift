@@ -77,8 +77,8 @@ struct ClusterTables: Sendable {
     /// Only a state with fixed slots keeps the answer, because no other state is asked twice.
     mutating func allowedNodes(for demand: PodDemand, in snapshot: ClusterSnapshot) -> AllowedNodes {
         snapshot.hasFixedSlots
-            ? self.allowedNodes.nodes(for: demand, snapshot.nodes, self.nodeKinds)
-            : AllowedNodes(demand, snapshot.nodes, self.nodeKinds)
+            ? self.allowedNodes.nodes(for: demand, snapshot.nodes, self.nodeKinds, &self.nodeSets)
+            : AllowedNodes(demand, snapshot.nodes, self.nodeKinds, &self.nodeSets)
     }
 
     // MARK: Amounts

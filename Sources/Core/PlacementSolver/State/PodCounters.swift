@@ -174,15 +174,18 @@ struct PodCounters: Sendable {
 
     /// The counter of a topology spread constraint for pods with this key.
     mutating func spreadCounter(
-        _ constraint: TopologySpreadConstraint, of key: PodDemand, _ nodeByPod: [Int32], in snapshot: ClusterSnapshot
+        _ constraint: TopologySpreadConstraint, of key: PodDemand, _ nodeByPod: [Int32], in snapshot: ClusterSnapshot,
+        _ sets: inout NodeSets
     ) -> Int {
         let keys = key.constraints.topologySpread.filter { $0.isRequired == constraint.isRequired }.map(\.topologyKey)
         let domains = keys.map { self.labelDomains[self.labelRow($0, snapshot)].domainByNode }
         let nodes = snapshot.nodes
-        let selects = constraint.honorsNodeAffinity && !key.constraints.selectsEveryNode
+        let constraints: SchedulingConstraints = key.constraints
+        let selected: NodeBitset = sets.selected(
+            by: constraint.honorsNodeAffinity ? constraints.selectionBySpec : SchedulingConstraints(), nodes)
         let eligible = NodeBitset(capacity: nodes.count) { node in
-            domains.allSatisfy { $0[node] >= 0 } && (!selects || key.constraints.selectsBySpec(nodes[node]))
-                && (!constraint.honorsNodeTaints || key.constraints.toleratesTaints(of: nodes[node]))
+            selected.contains(node) && domains.allSatisfy { $0[node] >= 0 }
+                && (!constraint.honorsNodeTaints || constraints.toleratesTaints(of: nodes[node]))
         }
         let term = PodAffinityTerm(
             selector: constraint.selector, namespaces: [key.namespace], topologyKey: constraint.topologyKey)

@@ -19,6 +19,7 @@ extension SolverState {
         for node in nodes { self.releaseHeldClaims(of: node) }
         var residents = self.vacate(touched, forgetting: leaving)
         if let newer { self.snapshot = newer } else { self.snapshot.apply(changes) }
+        if changes.budgets != nil { self.budgets.update(to: self.snapshot.budgets) }
         self.occupancy.resize(podCount: self.snapshot.pods.count)
         self.classes.removeAll(podCount: self.snapshot.pods.count)
 

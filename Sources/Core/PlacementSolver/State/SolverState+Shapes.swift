@@ -13,6 +13,21 @@ extension SolverState {
         for pod in self.demand() { _ = self.shape(of: pod) }
     }
 
+    /// Indexes the pods by the labels that rules about other pods select by, so that later copies need not do it again.
+    package mutating func indexSelectedLabels() {
+        let pods: [PodState] = self.snapshot.pods
+        var keys: Set<String> = []
+        for pod in pods.indices where pods[pod].looksAtOtherPods && pods[pod].usesDevices {
+            if pod == 0 || !pods[pod].sharesConstraints(with: pods[pod - 1]) {
+                let rules: SchedulingConstraints = pods[pod].constraints
+                let selectors: [LabelSelector?] =
+                    rules.topologySpread.map(\.selector) + rules.requiredPodAntiAffinity.map(\.selector)
+                keys.formUnion(selectors.flatMap { $0?.namedValues.map(\.key) ?? [] })
+            }
+        }
+        for key in keys { _ = self.counters.pods(labelled: key, "", in: self.snapshot) }
+    }
+
     /// Replaces a pending pod by a hypothetical one, so that questions about it can be answered without compiling the
     /// cluster again.
     ///
@@ -80,7 +95,7 @@ extension SolverState {
             self.counters.counter(matching: [term], topologyKey: term.topologyKey, nodeByPod, in: self.snapshot)
         }
         shape.spreadCounters = constraints.topologySpread.map {
-            self.counters.spreadCounter($0, of: key, nodeByPod, in: self.snapshot)
+            self.counters.spreadCounter($0, of: key, nodeByPod, in: self.snapshot, &self.cluster.nodeSets)
         }
     }
 

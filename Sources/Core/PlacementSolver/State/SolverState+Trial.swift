@@ -51,7 +51,7 @@ extension SolverState {
     public mutating func expectLater(_ pods: [Int], _ isLater: Bool) {
         guard self.occupancy.devices.hasBudgets else { return }
         for pod in pods {
-            guard let node = self.node(of: pod) else { continue }
+            guard let node = self.node(of: pod), self.hasPluginChoice(on: node) else { continue }
             for device in self.devices(of: pod) { self.occupancy.expect(device, on: node, sign: isLater ? 1 : -1) }
         }
     }

@@ -17,6 +17,7 @@ public struct SolverState: Sendable {
     public internal(set) var nodeCount: Int
     public internal(set) var everyNode: NodeBitset
     public internal(set) var groups: GroupTree
+    package internal(set) var budgets: BudgetIndex
     /// The time of the decisions, in seconds since 1970; 0 if unknown.
     package var nowSeconds: Int64 = 0
     /// See `StopPrices.restartSeconds`.
@@ -72,6 +73,7 @@ public struct SolverState: Sendable {
         self.nodeCount = snapshot.nodes.count
         self.everyNode = NodeBitset(capacity: snapshot.nodes.count) { _ in true }
         self.groups = GroupTree(snapshot)
+        self.budgets = BudgetIndex(snapshot.budgets)
         self.claims = ClaimLedger(snapshot.nodes)
         let hasClaimableDevices = !self.claims.isEmpty
         self.cluster = ClusterTables(snapshot, hasClaimableDevices: hasClaimableDevices)

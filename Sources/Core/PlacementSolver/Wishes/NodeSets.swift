@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Sets of nodes that wishes need. Each is found when first asked for, and holds until a node changes.
+/// Sets of nodes that selectors and wishes need. Each is found when first asked for, and holds until a node changes.
 struct NodeSets: Sendable {
     struct ImageHolders: Sendable {
         var nodes: NodeBitset
@@ -9,6 +9,7 @@ struct NodeSets: Sendable {
 
     /// The nodes that are large enough for each waiting pod.
     private(set) var byDemand: [PodDemand: NodeBitset] = [:]
+    private var bySelection: [SchedulingConstraints: NodeBitset] = [:]
     private var byImage: [ImageID: ImageHolders?] = [:]
     private var byModel: [NodeBitset]?
     private var onDemand: NodeBitset?
@@ -18,6 +19,15 @@ struct NodeSets: Sendable {
     mutating func keep(_ nodes: NodeBitset, for demand: PodDemand) {
         if self.byDemand.count >= Self.entryLimit { self.byDemand = [:] }
         self.byDemand[demand] = nodes
+    }
+
+    /// - Parameter selection: `SchedulingConstraints.selection` or `selectionBySpec`.
+    mutating func selected(by selection: SchedulingConstraints, _ nodes: [NodeState]) -> NodeBitset {
+        if let known = self.bySelection[selection] { return known }
+        let found: NodeBitset = NodeBitset(capacity: nodes.count) { selection.selects(nodes[$0]) }
+        if self.bySelection.count >= Self.entryLimit { self.bySelection = [:] }
+        self.bySelection[selection] = found
+        return found
     }
 
     /// Nil if no node has the image.

@@ -38,7 +38,8 @@ extension SolverState {
             byShape[self.shape(of: pod), default: []].append(pod)
         }
         let largestFirst: [[Int]] = byShape.values.sorted {
-            (self.snapshot.pods[$1[0]].deviceCount, $0[0]) < (self.snapshot.pods[$0[0]].deviceCount, $1[0])
+            let (one, other): (PodState, PodState) = (self.snapshot.pods[$0[0]], self.snapshot.pods[$1[0]])
+            return (other.deviceCount, one.key) < (one.deviceCount, other.key)
         }
         for pods in largestFirst.prefix(SparedNodes.kindLimit) {
             var kind: SparedNodes.Kind = self.kind(of: self.snapshot.pods[pods[0]])

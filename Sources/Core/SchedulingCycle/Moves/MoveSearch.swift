@@ -169,16 +169,11 @@ package struct MoveSearch {
 
     /// Whether a take-back could not stop these pods of one workload, once they run.
     private func isFirm(_ waiting: [Int], beside running: [PodState]) -> Bool {
-        let (snapshot, tree) = (self.snapshot, self.state.groups)
+        let snapshot: ClusterSnapshot = self.snapshot
         if waiting.contains(where: { !snapshot.pods[$0].yieldsToGuarantees }) { return true }
         var counts: [ControllerKey: Int] = OwnerShares(self.rules.policy, of: running).podCountByJob
         for pod in waiting { counts[snapshot.pods[pod].controller, default: 0] += 1 }
-        let rule: TakeBackRule = TakeBackRule(.always, budgets: snapshot.budgets, podCountByJob: counts)
-        let group: (PodGroupKey) -> PodGroup? = snapshot.group
-        return !rule.firmPods(
-            waiting, in: snapshot.pods,
-            gang: { tree.topGroupByPod[$0] < 0 ? nil : tree.groups[tree.topGroupByPod[$0]].key }, group: group
-        ).isEmpty
+        return !self.state.firmPods(among: waiting, podCountByJob: counts).isEmpty
     }
 
     /// Whether the reservation's workload has the pod's priority, has waited no longer, and was promised no latest start.

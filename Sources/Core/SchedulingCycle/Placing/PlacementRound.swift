@@ -11,6 +11,7 @@ struct PlacementRound {
     /// Pods that will fit once the terminating pods are gone, in the order of their trials.
     private(set) var patientPods: [PodKey] = []
     private(set) var victimBounds = VictimBounds()
+    private(set) var failedSearches: FailedSearches = FailedSearches()
 
     /// See `PlanningCycle.hasIsolatedReservations`.
     private(set) var hasIsolatedReservations = false
@@ -53,7 +54,7 @@ struct PlacementRound {
             cycle.memory = memory
             if let counts = memory.evictableCounts { cycle.preemption.lowestPriority = counts.keys.min() }
             cycle.placeDemand(without: containment)
-            self.victimBounds = cycle.memory.victimBounds
+            (self.victimBounds, self.failedSearches) = (cycle.memory.victimBounds, cycle.memory.failedSearches)
             self.nodes = Dictionary(minimumCapacity: cycle.placedPods.count + cycle.reservations.pods.count)
             for pod in cycle.placedPods + cycle.reservations.pods {
                 self.nodes[snapshot.pods[pod].key] = cycle.state.node(of: pod).map { snapshot.nodes[$0].name }

@@ -19,9 +19,11 @@ package struct Placer: Sendable {
     private var keeper = ReservationKeeper()
     private var resting: RestingRound?
     private var shares: OwnerShares
+    private var running: RunningFirmPods
     /// See `QueueMemory.evictableCounts`.
     private var evictableCounts: [Int32: Int] = [:]
     private var victimBounds = VictimBounds()
+    private var failedSearches: FailedSearches = FailedSearches()
     private var active: Set<Workload> = []
     /// Whether workloads are active that are not in `state` yet.
     private var hasRetries = false
@@ -55,6 +57,7 @@ package struct Placer: Sendable {
         configuration.searchesFixes = false
         self.configuration = configuration
         self.shares = OwnerShares(configuration.queue)
+        self.running = RunningFirmPods(in: .empty, self.shares)
     }
 
     // MARK: Changes
@@ -179,6 +182,7 @@ package struct Placer: Sendable {
 
     private mutating func activate(_ workload: Workload) {
         self.backlog.remove(workload)
+        self.failedSearches.forget(workload)
         self.keeper.noteChange(of: workload)
         self.admitted.noteChange(of: workload)
         self.active.insert(workload)
@@ -193,7 +197,7 @@ package struct Placer: Sendable {
         self.admittedGroups.update(&changes, of: self.state.snapshot, activeGangs: gangs, self.directory)
         guard !changes.isEmpty else { return }
         self.victimBounds.note(changes, in: self.state)
-        self.state.update(changes)
+        self.running.update(&self.state, with: changes, self.shares)
         self.victimBounds.note(changes, in: self.state)
         if StateChecks.areEnabled { self.state.checkEquals(SolverState(self.state.snapshot)) }
     }
@@ -202,7 +206,8 @@ package struct Placer: Sendable {
     package mutating func retry(_ pods: [PodKey]) {
         for pod in pods.compactMap({ self.directory[unbound: $0] }) {
             let workload = self.directory.workload(of: pod)
-            if self.backlog.remove(workload) || self.keeper.noteChange(of: workload) {
+            let hasFailed: Bool = self.failedSearches.forget(workload)
+            if self.backlog.remove(workload) || self.keeper.noteChange(of: workload) || hasFailed {
                 self.active.insert(workload)
                 self.hasRetries = true
             }
@@ -232,9 +237,12 @@ package struct Placer: Sendable {
     /// The pods that had no node in the last snapshot.
     package var waitingPodCount: Int { self.directory.unboundCount }
 
+    /// Whether the pod had no node in the last snapshot.
+    package func isWaiting(_ pod: PodKey) -> Bool { self.directory.unbound.keys.contains(pod) }
+
     /// Whether the pod had no node in the last snapshot, and the last plan has neither assigned nor reserved one.
     package func hasNoPlace(for pod: PodKey) -> Bool {
-        self.directory.unbound.keys.contains(pod) && self.plannedNodes[pod] == nil
+        self.isWaiting(pod) && self.plannedNodes[pod] == nil
     }
 
     /// Whether the group's gang was refused, and waits for a change.
@@ -284,7 +292,8 @@ package struct Placer: Sendable {
         guard !self.active.isEmpty else { return round.plan }
         var memory = self.keeper.memory
         (memory.shares, memory.evictableCounts) = (self.shares, self.evictableCounts)
-        memory.victimBounds = self.victimBounds
+        (memory.victimBounds, memory.firmPods) = (self.victimBounds, self.running.firm)
+        memory.failedSearches = self.failedSearches
         if !rules.policy.guarantees.isEmpty {
             memory.backlog = self.backlog.oldestTickets { workload in
                 foreignPods.isEmpty
@@ -309,7 +318,7 @@ package struct Placer: Sendable {
         self.resting = nil
         round = try self.decide(configuration, memory, atSeconds: now)
         if rules.policy.guarantees.isEmpty { self.resting = RestingRound(after: round, atSeconds: now) }
-        self.victimBounds = round.victimBounds
+        (self.victimBounds, self.failedSearches) = (round.victimBounds, round.failedSearches)
         return round.plan
     }
 

@@ -28,3 +28,11 @@ extension PodState {
         self.boxedConstraints == nil || !(self.looksAtOtherPods || self.claimsDevices || self.holdsPortsOrVolumes)
     }
 }
+
+extension SolverState {
+    /// Whether only the pods on a node decide if these pods fit there.
+    func areLocal(_ pods: [Int]) -> Bool {
+        !self.hasExclusiveOwners
+            && pods.allSatisfy { self.snapshot.pods[$0].concernsOnlyItsNode && !self.mayBeKeptAway($0) }
+    }
+}

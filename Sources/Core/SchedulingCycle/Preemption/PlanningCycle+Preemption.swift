@@ -9,6 +9,8 @@ struct PreemptionRecord {
         /// Set if the pod spares the guarantees of other teams.
         let team: String?
         let nodes: NodeBitset?
+        /// Whether a search that fails is followed by one for the fix.
+        let isDiagnosed: Bool
     }
 
     var hasVictims = false
@@ -81,7 +83,9 @@ extension PlanningCycle {
             return false
         }
         let team: String? = rule.sparesGuarantees && self.preemptsByOwnRules(for: unit) ? rule.owner : nil
-        let key = PreemptionRecord.Search(pod: RefusalKey(pods[0], &self.state), team: team, nodes: nodes)
+        let isDiagnosed: Bool = pods.contains(where: self.explainer.needsDiagnosis)
+        let key = PreemptionRecord.Search(
+            pod: RefusalKey(pods[0], &self.state), team: team, nodes: nodes, isDiagnosed: isDiagnosed)
         if !isNominated, case .pod = unit.subject, let fix = self.preemption.hopeless[key] {
             if let fix { self.explainer.setFix(fix, of: pods) }
             return false
@@ -102,10 +106,20 @@ extension PlanningCycle {
         let search =
             mayEvict && !fits
             ? self.search(for: unit.subject, on: nodes, under: self.sparingGuarantees(rule, unit)) : nil
-        guard let victims = fits ? [] : search.flatMap({ self.victims($0) }) else {
-            let forbidden = search.flatMap { self.forbiddenEvictions($0) }
+        // An earlier cycle's failure says nothing about an equal pod that is new.
+        var wasSkipped: Bool = search != nil
+        let found: [VictimUnit]? = search.flatMap { search in
+            self.victims(of: unit, on: nodes, for: .preemption) { cycle in
+                wasSkipped = false
+                return cycle.victims(search)
+            }
+        }
+        guard let victims = fits ? [] : found else {
+            let forbidden =
+                isDiagnosed
+                ? search.flatMap { self.forbiddenEvictions($0) } : nil
             if let forbidden { self.explainer.setFix(forbidden, of: pods) }
-            if case .pod = unit.subject { self.preemption.hopeless[key] = .some(forbidden) }
+            if case .pod = unit.subject, !wasSkipped { self.preemption.hopeless[key] = .some(forbidden) }
             return false
         }
         guard !victims.isEmpty || isNominated || self.preemption.hasVictims else {
@@ -144,7 +158,7 @@ extension PlanningCycle {
                 in: self.state, self.rules, withNotice: rule.givesNotice)
         }
         let victims: VictimUnits = self.candidates()
-        victims.terms = (rule.givesNotice, rule.isTakeBack)
+        victims.terms = VictimUnits.Terms(givesNotice: rule.givesNotice, isTakeBack: rule.isTakeBack)
         return PreemptionSearch(
             subject: subject, nodes: nodes, victims: victims, bounds: self.preemption.bounds[rule.givesNotice] ?? [],
             rule: rule,
@@ -154,17 +168,14 @@ extension PlanningCycle {
 
     /// Nil if no allowed evictions are enough. Among victims that cost about the same, the preemptor's wishes decide.
     mutating func victims(_ search: PreemptionSearch) -> [VictimUnit]? {
-        let result = self.run(search)
-        if result.limitReached { self.preemptionLimitReached = true }
-        return result.victims.map { victims in
-            self.reservations.looking(at: &self.state) { search.followingWishes(insteadOf: victims, &$0) }
+        let result: PreemptionSearch.Result = self.reservations.looking(at: &self.state) { state in
+            var result: PreemptionSearch.Result = search.run(on: &state)
+            result.victims = result.victims.map { search.followingWishes(insteadOf: $0, &state) }
+            return result
         }
-    }
-
-    private mutating func run(_ search: PreemptionSearch) -> PreemptionSearch.Result {
-        let result = self.reservations.looking(at: &self.state, search.run(on:))
         self.preemption.steps.spend(result.stepCount, on: search.subject)
-        return result
+        if result.limitReached { self.preemptionLimitReached = true }
+        return result.victims
     }
 
     /// The evictions that would be enough if no disruption budget forbade them. The pending pod's explanation can then
@@ -177,7 +188,9 @@ extension PlanningCycle {
         }
         var search = search
         search.ledger = EvictionLedger()
-        guard let victims = self.run(search).victims, !victims.isEmpty else { return nil }
+        let result: PreemptionSearch.Result = self.reservations.looking(at: &self.state, search.run(on:))
+        self.preemption.steps.spend(result.stepCount, on: search.subject)
+        guard let victims = result.victims, !victims.isEmpty else { return nil }
         let pods = victims.flatMap(\.pods).map { self.snapshot.pods[$0] }
         return .preempt(pods: pods.map(\.key).sorted(), nodes: Set(pods.compactMap(\.node)).sorted())
     }

@@ -58,7 +58,7 @@ struct PreemptionSearch {
         var run = RegionSearch(self)
         switch self.subject {
         case .pod(let pod): self.lookOnNodes(for: pod, &run, &state)
-        case .group: self.lookInDomains(&run, &state)
+        case .group(let top): self.lookInDomains(for: top, &run, &state)
         }
         return Result(victims: run.best?.set, stepCount: run.stepCount, limitReached: run.limitReached)
     }
@@ -106,8 +106,20 @@ struct PreemptionSearch {
         }
     }
 
-    private func lookInDomains(_ run: inout RegionSearch, _ state: inout SolverState) {
-        let unitsByNode = (0..<state.nodeCount).map { self.units(on: $0, state) }
+    /// The nodes whose pods can be in the gang's way. Those are the ones that suit a member, unless a rule reaches further.
+    private static func contestedNodes(of top: Int, _ state: inout SolverState) -> NodeBitset {
+        let members: [Int] = state.groups.pods(below: top).filter { state.node(of: $0) == nil }
+        guard state.areLocal(members) else { return state.everyNode }
+        var (nodes, shapes): (NodeBitset, Set<Int>) = (NodeBitset(capacity: state.nodeCount), [])
+        for pod in members where shapes.insert(state.shapeIdentity(of: pod)).inserted {
+            nodes.formUnion(state.suitableNodes(of: pod))
+        }
+        return nodes
+    }
+
+    private func lookInDomains(for top: Int, _ run: inout RegionSearch, _ state: inout SolverState) {
+        let contested: NodeBitset = Self.contestedNodes(of: top, &state)
+        let unitsByNode = (0..<state.nodeCount).map { contested.contains($0) ? self.units(on: $0, state) : [] }
         let all = Array(unitsByNode.joined()).distinct
         guard !all.isEmpty, run.requestTrial() else { return }
         var regionsLeft = Self.regionLimit

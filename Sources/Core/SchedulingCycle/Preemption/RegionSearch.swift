@@ -95,11 +95,16 @@ struct RegionSearch {
         let victims = self.search.victims
         let gang = GangVictims(
             victims: victims, members: state.groups.pods(below: top).filter { state.node(of: $0) == nil })
-        let orders = [gang.byNode(eligible, &state), victims.sorted(eligible)].map(self.withinBudgets)
+        let orders = [gang.byNode(eligible, &state), victims.sorted(eligible)]
         let sets = orders.compactMap { self.narrowed($0, for: gang, region, &state) }
         guard let needed = sets.min(by: { victims.cost($0) < victims.cost($1) })
         else {
-            self.tryOtherUseOfBudgets(than: orders[1], among: eligible, region, &state)
+            var allowance: VictimAllowance = VictimAllowance(self.search, among: eligible)
+            var tried: [VictimUnit] = []
+            for unit in orders[1] where tried.count <= Self.exhaustiveUnitLimit && allowance.take(unit) {
+                tried.append(unit)
+            }
+            self.tryOtherUseOfBudgets(than: tried, among: eligible, region, &state)
             return false
         }
         if needed.count < eligible.count { self.limitReached = true }
@@ -112,12 +117,9 @@ struct RegionSearch {
     private mutating func narrowed(
         _ units: [VictimUnit], for gang: GangVictims, _ region: Region, _ state: inout SolverState
     ) -> [VictimUnit]? {
-        guard self.fits(evicting: units, region, &state) else { return nil }
-        let count = ClusterSnapshot.position(in: units.count) {
-            !self.fits(evicting: Array(units[..<$0]), region, &state)
-        }
+        guard let first = self.firstEnough(of: units, atLeast: gang.members.count, region, &state) else { return nil }
         let victims = self.search.victims
-        let enough = victims.completed(Array(units[..<(count ?? units.count)]))
+        let enough = victims.completed(first)
         let places = victims.trying(without: enough, &state) { state in
             self.search.subject.place(on: &state, PreemptionSearch.query(on: self.search.nodes)).compactMap { pod in
                 state.node(of: pod).map { (pod: pod, node: $0) }
@@ -131,6 +133,26 @@ struct RegionSearch {
         return victims.sorted(victims.completed(needed + further))
     }
 
+    /// The fewest of the first allowed units that are enough. It begins with a few, because a gang needs a small part of a
+    /// large cluster.
+    private mutating func firstEnough(
+        of units: [VictimUnit], atLeast guess: Int, _ region: Region, _ state: inout SolverState
+    ) -> [VictimUnit]? {
+        var (allowance, rest) = (VictimAllowance(self.search, among: units), units[...])
+        var (allowed, tooFew): ([VictimUnit], Int) = ([], 0)
+        repeat {
+            guard !rest.isEmpty else { return nil }
+            tooFew = allowed.count
+            while allowed.count < 4 * max(1, guess, tooFew), let unit = rest.popFirst() {
+                if allowance.take(unit) { allowed.append(unit) }
+            }
+        } while allowed.count == tooFew || !self.fits(evicting: allowed, region, &state)
+        let more: Int? = ClusterSnapshot.position(in: allowed.count - tooFew) {
+            !self.fits(evicting: Array(allowed[..<(tooFew + $0)]), region, &state)
+        }
+        return Array(allowed[..<(more.map { tooFew + $0 } ?? allowed.count)])
+    }
+
     private func areWithinBudgets(_ units: [VictimUnit]) -> Bool {
         guard self.search.rule.excess == nil else { return self.withinBudgets(units).count == units.count }
         return self.search.ledger.budgets.isEmpty
@@ -139,36 +161,19 @@ struct RegionSearch {
 
     /// As many units as the disruption budgets and the owners' guarantees allow, in their order.
     private func withinBudgets(_ units: [VictimUnit]) -> [VictimUnit] {
-        if self.search.ledger.budgets.isEmpty, self.search.rule.excess == nil { return units }
-        var (ledger, excess) = (self.search.ledger, self.search.rule.excess)
-        let (victims, isTakeBack) = (self.search.victims, self.search.rule.isTakeBack)
-        let gangs = Set(units.lazy.filter { $0.kind == .gang }.map(\.group))
-        return units.filter { unit in
-            let (pods, goesWhole) = (victims.pods(of: [unit]), gangs.contains(unit.group))
-            if isTakeBack {
-                let passes: Bool = self.search.rule.passesBudgets(of: pods)
-                guard ledger.obstacle(to: pods, for: .guarantee, passingBudgets: passes) == nil,
-                    excess?.spend(pods, of: goesWhole ? unit.group : nil) != false
-                else { return false }
-                ledger.keepRetriesForCrash(of: pods)
-            } else {
-                // A gang is one victim, so it is counted at once.
-                guard ledger.budgetsAllow(pods),
-                    goesWhole && unit.kind == .shrink
-                        || excess?.spend(victims.pods(of: victims.completed([unit]))) != false
-                else { return false }
-            }
-            ledger.spend(pods)
-            return true
-        }
+        var allowance: VictimAllowance = VictimAllowance(self.search, among: units)
+        return units.filter { allowance.take($0) }
     }
 
     /// The first units may have used up a budget that would allow a larger one instead.
     private mutating func tryOtherUseOfBudgets(
         than tried: [VictimUnit], among eligible: [VictimUnit], _ region: Region, _ state: inout SolverState
     ) {
-        guard tried.count < eligible.count else { return }
-        let possible = eligible.filter { self.areWithinBudgets([$0]) }
+        guard tried.count < min(eligible.count, Self.exhaustiveUnitLimit) else { return }
+        var possible: [VictimUnit] = []
+        for unit in eligible where possible.count <= Self.exhaustiveUnitLimit && self.areWithinBudgets([unit]) {
+            possible.append(unit)
+        }
         if tried.count < possible.count, possible.count <= Self.exhaustiveUnitLimit {
             self.tryOut(self.search.victims.sorted(possible), region, &state)
         }

@@ -1,19 +1,31 @@
 import SchedulingModel
 
-/// Pods that can only be evicted together.
-struct VictimUnit {
+/// Pods that can only be evicted together. It is a class because searches sort and copy thousands of them.
+final class VictimUnit {
     let kind: Disruption.Kind
     /// The top-level group, or -1 for a pod without a gang.
     let group: Int
     /// The pod indexes. For a unit of kind `gang`, these are the members that the gang needs to run. Each member above
     /// the gang's minimum is a separate unit of kind `shrink`, and is also evicted if the gang is.
     let pods: [Int]
+    /// The pods at those indexes.
+    let states: [PodState]
     let priority: Int32
     /// The priority that a preemptor must exceed. For a whole gang it includes the members above the minimum.
     var protectingPriority: Int32
     let cost: DisruptionCost
     /// Whether the unit is a whole gang whose Jobs are suspended.
-    var isSuspended: Bool = false
+    let isSuspended: Bool
+
+    init(
+        _ kind: Disruption.Kind, group: Int, pods: [Int], states: [PodState], cost: DisruptionCost,
+        isSuspended: Bool = false
+    ) {
+        (self.kind, self.group, self.pods, self.states) = (kind, group, pods, states)
+        (self.cost, self.isSuspended) = (cost, isSuspended)
+        self.priority = states.reduce(.min) { max($0, $1.priority) }
+        self.protectingPriority = self.priority
+    }
 }
 
 extension [VictimUnit] {

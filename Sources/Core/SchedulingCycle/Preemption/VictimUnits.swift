@@ -1,4 +1,5 @@
 import PlacementSolver
+import Primitives
 import SchedulingModel
 
 /// All possible victims: single pods, whole gangs, and members above a gang's minimum. The members with the last ranks
@@ -9,8 +10,28 @@ import SchedulingModel
 ///
 /// Units are made when a search first reaches their node.
 final class VictimUnits {
-    private var unitsByNode: [Int: [VictimUnit]] = [:]
-    private var gangs: [Int: Gang] = [:]
+    /// What a search means for its victims. The units depend on it.
+    struct Terms: Hashable {
+        var givesNotice: Bool = true
+        var isTakeBack: Bool = true
+    }
+
+    /// What has been worked out for one kind of search.
+    private struct Known {
+        var unitsByNode: [Int: [VictimUnit]] = [:]
+        var gangs: [Int: Gang] = [:]
+        /// Among the running jobs that resume: the highest price of one, and of one device.
+        var dearestResumers: (job: Int64, device: Int64)?
+
+        mutating func forgetReplicas() {
+            self.unitsByNode = self.unitsByNode.filter { _, units in
+                !units.contains { $0.states[0].replica != nil && $0.states[0].usesDevices }
+            }
+        }
+    }
+
+    private var known: Known = Known()
+    private var knownByOtherTerms: [Terms: Known] = [:]
     /// All running members of each gang; nil for a gang that may be able to shrink.
     private var rigidGangs: [Int: VictimUnit?] = [:]
     /// No longer possible victims: they were already chosen, or this plan has changed the gang.
@@ -22,12 +43,14 @@ final class VictimUnits {
 
     /// Leaves out the price of the stop itself, which `VictimBounds` adds, and what depends on other nodes.
     var isLowerBound = false
-    /// Of the present search. The units depend on them.
-    var terms: (givesNotice: Bool, isTakeBack: Bool) = (true, true) {
-        didSet { if self.terms != oldValue { (self.unitsByNode, self.gangs, self.dearestResumers) = ([:], [:], nil) } }
+    /// Of the present search.
+    var terms: Terms = Terms() {
+        didSet {
+            guard self.terms != oldValue else { return }
+            let next: Known = self.knownByOtherTerms.removeValue(forKey: self.terms) ?? Known()
+            self.knownByOtherTerms[oldValue] = exchange(&self.known, with: next)
+        }
     }
-    /// Among the running jobs that resume: the highest price of one, and of one device.
-    private var dearestResumers: (job: Int64, device: Int64)?
     /// What is left for the successors of replicas.
     var idleDevices = IdleDevices()
     /// The pods with devices on which each service depends: the ready ones, or all running ones if none is ready.
@@ -63,18 +86,37 @@ final class VictimUnits {
     /// The units with a pod on the node that the rule may still evict, cheapest first.
     func units(on node: Int, under rule: EvictionRule, _ state: SolverState) -> [VictimUnit] {
         let isTakeBack: Bool = rule.isTakeBack
-        let units: [VictimUnit] =
-            self.unitsByNode[node] ?? self.sorted(state.pods(on: node).compactMap { self.unit(of: $0, state) }.distinct)
-        self.unitsByNode[node] = units
-        return units.filter { unit in
+        return self.allUnits(on: node, state).filter { unit in
             rule.outranks(unit.protectingPriority)
-                && rule.guaranteesAllow(evicting: self.pods(of: self.completed([unit])))
+                && !(unit.group >= 0 ? self.goneGroups.contains(unit.group) : self.gonePods.contains(unit.pods[0]))
+                && rule.guaranteesAllow(evicting: self.pods(goingWith: unit))
                 && (!isTakeBack || unit.kind != .gang
                     || rule.mayTakeBack(
-                        minimum: self.pods(of: [unit]),
-                        besides: self.pods(of: Array(self.completed([unit]).dropFirst()))))
-                && !(unit.group >= 0 ? self.goneGroups.contains(unit.group) : self.gonePods.contains(unit.pods[0]))
+                        minimum: unit.states, besides: self.pods(of: self.extraMembers(of: unit))))
         }
+    }
+
+    private func allUnits(on node: Int, _ state: SolverState) -> [VictimUnit] {
+        if let known = self.known.unitsByNode[node] { return known }
+        let units: [VictimUnit] = self.sorted(state.pods(on: node).compactMap { self.unit(of: $0, state) }.distinct)
+        self.known.unitsByNode[node] = units
+        return units
+    }
+
+    /// The members above the minimum that are evicted with a whole gang.
+    private func extraMembers(of unit: VictimUnit) -> [VictimUnit] {
+        guard unit.kind == .gang, !unit.isSuspended, let shrinks = self.known.gangs[unit.group]?.shrinks,
+            !shrinks.isEmpty
+        else {
+            return []
+        }
+        return self.sorted(Array(shrinks.values))
+    }
+
+    /// The unit's pods, and the other members that its eviction ends.
+    func pods(goingWith unit: VictimUnit) -> [PodState] {
+        let extra: [VictimUnit] = self.extraMembers(of: unit)
+        return extra.isEmpty ? unit.states : self.pods(of: [unit] + extra)
     }
 
     /// Cheapest first. Ties are ordered by the key of the first pod.
@@ -89,10 +131,10 @@ final class VictimUnits {
         let gangs = Set(units.lazy.filter { $0.kind == .gang && !$0.isSuspended }.map(\.group))
         guard !gangs.isEmpty else { return units }
         return units.filter { $0.kind != .shrink || !gangs.contains($0.group) }
-            + self.sorted(gangs.flatMap { self.gangs[$0, default: Gang()].shrinks.values })
+            + self.sorted(gangs.flatMap { self.known.gangs[$0, default: Gang()].shrinks.values })
     }
 
-    func pods(of units: [VictimUnit]) -> [PodState] { units.flatMap(\.pods).map { self.snapshot.pods[$0] } }
+    func pods(of units: [VictimUnit]) -> [PodState] { units.flatMap(\.states) }
 
     func release(_ units: [VictimUnit], in state: inout SolverState) {
         for unit in self.completed(units) { for pod in unit.pods { state.release(pod) } }
@@ -116,6 +158,10 @@ final class VictimUnits {
         self.gonePods.formUnion(pods)
         let replicas = self.replicas(among: self.snapshot.inKeyOrder(Array(pods)))
         for pod in replicas { _ = self.idleDevices.take(for: pod) }
+        guard !replicas.isEmpty else { return }
+        // The price of a replica depends on the idle devices, and on the replicas that its service has left.
+        self.known.forgetReplicas()
+        for terms in Array(self.knownByOtherTerms.keys) { self.knownByOtherTerms[terms]?.forgetReplicas() }
     }
 
     /// The unit that the pod is in; nil if it is no possible victim.
@@ -123,11 +169,11 @@ final class VictimUnits {
         guard self.isEvictable(pod) else { return nil }
         let top = state.groups.topGroupByPod[pod]
         guard top >= 0 else { return self.unit(.pod, [pod], group: -1) }
-        if self.gangs[top] == nil { self.gangs[top] = self.gang(top, state) }
-        if self.isInSuspendedGang(pod) || self.gangs[top]?.suspended != nil {
-            return self.gangs[top]?.suspended
+        if self.known.gangs[top] == nil { self.known.gangs[top] = self.gang(top, state) }
+        if self.isInSuspendedGang(pod) || self.known.gangs[top]?.suspended != nil {
+            return self.known.gangs[top]?.suspended
         }
-        return self.gangs[top].flatMap { $0.shrinks[pod] ?? $0.whole }
+        return self.known.gangs[top].flatMap { $0.shrinks[pod] ?? $0.whole }
     }
 
     /// No unit with this pod is cheaper, whatever a plan decides and whichever other members are protected.
@@ -205,9 +251,7 @@ final class VictimUnits {
         guard let unit = self.unit(.pod, [pod], group: top) else { return nil }
         var cost = unit.cost
         cost.price = cost.price.addingSaturated(2 * Self.nearlyEnding)
-        return VictimUnit(
-            kind: .shrink, group: top, pods: unit.pods, priority: unit.priority, protectingPriority: unit.priority,
-            cost: cost)
+        return VictimUnit(.shrink, group: top, pods: unit.pods, states: unit.states, cost: cost)
     }
 
     private func highestPriority(of pods: [Int]) -> Int32 {
@@ -216,9 +260,8 @@ final class VictimUnits {
 
     private func unit(_ kind: Disruption.Kind, _ pods: [Int], group: Int, isSuspended: Bool = false) -> VictimUnit? {
         guard !pods.isEmpty else { return nil }
-        let priority = self.highestPriority(of: pods)
         return VictimUnit(
-            kind: kind, group: group, pods: pods, priority: priority, protectingPriority: priority,
+            kind, group: group, pods: pods, states: pods.map { self.snapshot.pods[$0] },
             cost: self.addingOwners(
                 self.cost(of: pods, isShrink: kind == .shrink), evicting: isSuspended ? self.evicted(of: pods) : pods),
             isSuspended: isSuspended)
@@ -253,7 +296,7 @@ final class VictimUnits {
         // A replica whose successor must wait comes after the jobs that resume.
         var idle = self.idleDevices
         let homeless: [PodState] = self.replicas(among: pods).filter { !idle.take(for: $0) }
-        if !homeless.isEmpty, case let dearest = self.dearestResumers ?? self.findDearestResumers() {
+        if !homeless.isEmpty, case let dearest = self.known.dearestResumers ?? self.findDearestResumers() {
             let deviceCount: Int64 = Int64(homeless.reduce(0) { $0 + $1.deviceCount })
             cost.price = max(
                 cost.price, max(dearest.job, dearest.device.multipliedSaturated(by: deviceCount)).addingSaturated(1))
@@ -271,7 +314,7 @@ final class VictimUnits {
             dearest = (max(dearest.job, price), max(dearest.device, price / Int64(max(1, pod.deviceCount))))
         }
         dearest.job = max(dearest.job, byGroup.values.max() ?? 0)
-        self.dearestResumers = dearest
+        self.known.dearestResumers = dearest
         return dearest
     }
 

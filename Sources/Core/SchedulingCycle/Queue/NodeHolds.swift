@@ -5,9 +5,12 @@ import SchedulingModel
 struct QueueMemory: Sendable {
     /// Nil if the round must count them.
     var shares: OwnerShares?
+    /// See `RunningFirmPods`. Nil if the round must find them.
+    var firmPods: FirmPods?
     /// The number of evictable pods of each priority that has any. Nil if the round must count them.
     var evictableCounts: [Int32: Int]?
     var victimBounds = VictimBounds()
+    var failedSearches: FailedSearches = FailedSearches()
     /// See `Backlog.oldestTickets`. Empty without guarantees.
     var backlog: [(priority: Int, ticket: QueueTicket)] = []
     /// Those of the backlog.

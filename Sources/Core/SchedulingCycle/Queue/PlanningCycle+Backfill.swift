@@ -130,7 +130,9 @@ extension PlanningCycle {
 
     /// Tells the units that only a reservation keeps from starting whose reservation that is.
     mutating func explainReservedCapacity(to units: [DemandUnit]) {
-        guard self.configuration.detail == .reasons, !units.isEmpty else { return }
+        guard self.configuration.detail == .reasons else { return }
+        let units: [DemandUnit] = units.filter { $0.pods.contains(where: self.explainer.needsDiagnosis) }
+        guard !units.isEmpty else { return }
         // A preemptor is about to start, so its capacity counts as in use.
         let holds = self.holds.all.enumerated().filter { $0.element.cause != .preemption }
         guard !holds.isEmpty else { return }

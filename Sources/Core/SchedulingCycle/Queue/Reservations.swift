@@ -85,7 +85,10 @@ struct Reservations {
 
     /// Reserves these places, all or none, if they are free once the leaving pods are gone.
     mutating func reserveAfterLeavingPods(_ places: [(pod: Int, node: Int)], in state: inout SolverState) -> Bool {
-        self.reserve(places, awaiting: self.leaving.sorted(), in: &state)
+        let nodes: Set<Int> = Set(places.map(\.node))
+        let isLocal: Bool = state.areLocal(places.map(\.pod))
+        let awaited: Set<Int> = self.leaving.filter { !isLocal || state.node(of: $0).map(nodes.contains) == true }
+        return self.reserve(places, awaiting: awaited.sorted(), in: &state)
     }
 
     /// Reserves the capacity that the workload gets once the leaving pods and `victims` are gone.

@@ -26,10 +26,12 @@ extension PlanningCycle {
 
     private mutating func explain(_ rollout: Rollout, _ waiting: [Int], among neighbours: [Int]) {
         let pods = self.snapshot.pods
-        let placed = neighbours.filter { self.state.node(of: $0) != nil && !pods[$0].isTerminating }
+        let placed = self.snapshot.inKeyOrder(neighbours).filter {
+            self.state.node(of: $0) != nil && !pods[$0].isTerminating
+        }
         // A ReplicaSet stops its youngest pods first.
         let old = placed.filter { pods[$0].node != nil && rollout.oldPods.matches(pods[$0].labels) }
-            .sorted { (pods[$1].creationSeconds, $0) < (pods[$0].creationSeconds, $1) }
+            .sorted { (pods[$1].creationSeconds, pods[$0].key) < (pods[$0].creationSeconds, pods[$1].key) }
         guard !old.isEmpty else { return }
         let new = placed.filter { rollout.newPods.matches(pods[$0].labels) } + waiting
         var state = self.state

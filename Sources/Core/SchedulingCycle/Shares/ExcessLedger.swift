@@ -15,6 +15,9 @@ package struct ExcessLedger {
     private struct Holder: Hashable {
         let owner: String
         let model: String?
+
+        /// An owner has few models.
+        func hash(into hasher: inout Hasher) { hasher.combine(self.owner) }
     }
 
     private struct Account {
@@ -34,14 +37,16 @@ package struct ExcessLedger {
         }
     }
 
+    private typealias Entry = (rank: FillRank, account: Account)
+
     let purpose: Purpose
     /// Whether a waiting workload counts as running, and so takes its owner above the guarantee.
     var isEnlarged: Bool = false
     private let policy: QueuePolicy
     private let models: GPUModels
     /// An account for each rank whose work exceeds the guarantee together with that of the higher ranks.
-    private var accounts: [Holder: [FillRank: Account]] = [:]
-    private var firmPods: Set<PodKey> = []
+    private var accounts: [Holder: [Entry]] = [:]
+    private var firmPods: [PodKey: PodState] = [:]
     private var takenByGang: [Int: [Holder: Int]] = [:]
 
     /// - Parameter shares: One for each model.
@@ -49,13 +54,14 @@ package struct ExcessLedger {
         (self.purpose, self.models, self.policy) = (purpose, models, policy)
         // No work is evicted because its owner keeps a node empty.
         for shares in shares.map(\.withoutSpares) {
-            self.firmPods.formUnion(shares.firmPods)
+            self.firmPods = self.firmPods.isEmpty ? shares.firmPods : self.firmPods.merging(shares.firmPods) { $1 }
             for share in shares.all where share.borrowed > 0 {
                 let holder: Holder = Holder(owner: share.owner, model: share.model)
                 for rank in (shares.thousandthsByRank[share.owner] ?? [:]).keys + [FillRank.firm] {
                     let excess: Int = shares.held(by: share.owner, from: rank) - share.guaranteed
                     guard excess > 0 else { continue }
-                    self.accounts[holder, default: [:]][rank] = Account(excess: excess, guaranteed: share.guaranteed)
+                    self.accounts[holder, default: []].append(
+                        (rank, Account(excess: excess, guaranteed: share.guaranteed)))
                 }
             }
         }
@@ -67,7 +73,9 @@ package struct ExcessLedger {
     func covers(_ pods: [PodState]) -> Bool {
         guard self.purpose != .takeBack || pods.allSatisfy({ $0.obstacleToReturn == nil }) else { return false }
         if self.isExempt(pods) { return true }
-        return self.parts(of: pods).contains { self.accounts[$0.key]?[$0.value.rank] != nil }
+        return self.parts(of: pods).contains { part in
+            self.accounts[part.holder]?.contains { $0.rank == part.rank } == true
+        }
     }
 
     /// Counts the pods of one unit, unless their owner would lose more than it must. A gang on several models borrows if
@@ -75,22 +83,36 @@ package struct ExcessLedger {
     ///
     /// - Parameter gang: Their gang if it is evicted as a whole, and counted in several calls.
     mutating func spend(_ pods: [PodState], of gang: Int? = nil) -> Bool {
-        if self.isExempt(pods) { return true }
-        let parts: [Holder: Part] = self.parts(of: pods)
-        // A member without devices frees nothing that could be guaranteed.
-        guard !parts.isEmpty else { return true }
-        var (after, isBorrower) = (self, false)
-        for (holder, (size, rank)) in parts {
-            let whole: Int = size + (gang.flatMap { self.takenByGang[$0]?[holder] } ?? 0)
-            var borrows: Bool = self.accounts[holder]?[rank] != nil
-            for lower in (self.accounts[holder] ?? [:]).keys where lower <= rank {
-                if after.accounts[holder]?[lower]?.spend(size, of: whole, for: self.purpose) != true { borrows = false }
-            }
-            if let gang { after.takenByGang[gang, default: [:]][holder] = whole }
-            isBorrower = isBorrower || borrows
+        guard let spent = self.accounts(after: pods, of: gang) else { return false }
+        for (holder, whole, accounts) in spent {
+            self.accounts[holder] = accounts
+            if let gang { self.takenByGang[gang, default: [:]][holder] = whole }
         }
-        if isBorrower { self = after }
-        return isBorrower
+        return true
+    }
+
+    /// Whether `spend` would count the pods.
+    func allows(_ pods: [PodState], of gang: Int?) -> Bool { self.accounts(after: pods, of: gang) != nil }
+
+    /// One holder's accounts, and the size of the victim so far.
+    private typealias Spent = (holder: Holder, whole: Int, accounts: [Entry]?)
+
+    /// Nil if the pods may not go.
+    private func accounts(after pods: [PodState], of gang: Int?) -> [Spent]? {
+        if self.isExempt(pods) { return [] }
+        var isBorrower: Bool = false
+        let spent: [Spent] = self.parts(of: pods).map { holder, size, rank in
+            let whole: Int = size + (gang.flatMap { self.takenByGang[$0]?[holder] } ?? 0)
+            guard var entries = self.accounts[holder] else { return (holder, whole, nil) }
+            var borrows: Bool = entries.contains { $0.rank == rank }
+            for index in entries.indices where entries[index].rank <= rank {
+                if !entries[index].account.spend(size, of: whole, for: self.purpose) { borrows = false }
+            }
+            isBorrower = isBorrower || borrows
+            return (holder, whole, entries)
+        }
+        // A member without devices frees nothing that could be guaranteed.
+        return isBorrower || spent.isEmpty ? spent : nil
     }
 
     private func isExempt(_ pods: [PodState]) -> Bool {
@@ -99,15 +121,19 @@ package struct ExcessLedger {
     }
 
     /// What pods that stop together hold of one model, and the highest of their ranks.
-    private typealias Part = (thousandths: Int, rank: FillRank)
+    private typealias Part = (holder: Holder, thousandths: Int, rank: FillRank)
 
-    private func parts(of pods: [PodState]) -> [Holder: Part] {
-        var parts: [Holder: Part] = [:]
+    /// Nearly always one, so a list is quicker than a dictionary.
+    private func parts(of pods: [PodState]) -> [Part] {
+        var parts: [Part] = []
         for pod in pods where pod.usesDevices {
             let holder: Holder = Holder(owner: self.policy.owner(of: pod), model: self.models[pod.node])
-            let rank: FillRank = self.firmPods.contains(pod.key) ? .firm : pod.fillRank
-            let known: Part = parts[holder] ?? (0, rank)
-            parts[holder] = (known.thousandths + pod.cardThousandths, max(known.rank, rank))
+            let rank: FillRank = self.firmPods.keys.contains(pod.key) ? .firm : pod.fillRank
+            if let known = parts.firstIndex(where: { $0.holder == holder }) {
+                parts[known] = (holder, parts[known].thousandths + pod.cardThousandths, max(parts[known].rank, rank))
+            } else {
+                parts.append((holder, pod.cardThousandths, rank))
+            }
         }
         return parts
     }
@@ -120,7 +146,7 @@ extension ExcessLedger {
     ///   for which it is, on their future nodes.
     package static func allows(
         evicting victims: Set<PodKey>, for purpose: Purpose, among holders: [PodState], _ gangs: GangDirectory,
-        budgets: [DisruptionBudget], _ models: GPUModels, _ policy: QueuePolicy
+        budgets: BudgetIndex, _ models: GPUModels, _ policy: QueuePolicy
     ) -> Bool {
         let leaving: [PodState] = holders.filter { victims.contains($0.key) }
         let rule: TakeBackRule = TakeBackRule(
@@ -131,7 +157,7 @@ extension ExcessLedger {
         let shares: [OwnerShares] = models.all.map { model in
             var shares: OwnerShares = OwnerShares(
                 models.policy, of: holders.filter { models[$0.node] == model }, model: model)
-            for pod in firm where models[pod.node] == model { shares.countAsFirm(pod) }
+            shares.countAsFirm(FirmPods(firm.filter { models[$0.node] == model }, models.policy))
             return shares
         }
         var ledger: ExcessLedger = ExcessLedger(for: purpose, shares, models, policy)

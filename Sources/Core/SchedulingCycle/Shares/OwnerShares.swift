@@ -20,7 +20,7 @@ struct OwnerShares: Sendable {
     /// What will count in `heldFirst` once its new nodes have come. Empty without guarantees.
     private(set) var awaitedThousandthsByOwner: [String: Int] = [:]
     /// The pods that `countAsFirm` has added.
-    private(set) var firmPods: Set<PodKey> = []
+    private(set) var firmPods: [PodKey: PodState] = [:]
     private var small = SmallShares()
     private var spares: [PodState] = []
 
@@ -66,15 +66,16 @@ struct OwnerShares: Sendable {
         if pod.lacksRetries(amongPodCount: .max / 2) { self.podCountByJob.add(sign, to: pod.controller) }
     }
 
-    /// Notes that Berth cannot take back the devices of a counted pod, although the pod itself would allow that.
-    mutating func countAsFirm(_ pod: PodState) {
-        guard pod.yieldsToGuarantees, !pod.isBriefJob, !pod.isTerminating, case let rank = pod.fillRank, rank != .firm
-        else { return }
-        let (size, owner) = (pod.cardThousandths, self.policy.owner(of: pod))
-        self.firmPods.insert(pod.key)
-        self.add(-size, to: owner, at: rank)
-        self.add(size, to: owner, at: .firm)
-        if pod.yieldsAfterJobs { self.servingThousandthsByOwner.add(-size, to: owner) }
+    /// Moves the devices of these counted pods to the firm part. Call it at most once.
+    mutating func countAsFirm(_ firm: FirmPods) {
+        self.firmPods = firm.pods
+        for (owner, ranks) in firm.thousandthsByRank {
+            for (rank, size) in ranks where size != 0 {
+                self.thousandthsByRank[owner, default: [:]].add(-size, to: rank)
+                self.firmThousandthsByOwner.add(size, to: owner)
+            }
+        }
+        for (owner, size) in firm.servingThousandthsByOwner { self.servingThousandthsByOwner.add(-size, to: owner) }
     }
 
     mutating func add(_ thousandths: Int, to owner: String, at rank: FillRank? = nil) {

@@ -26,8 +26,7 @@ struct GuaranteeRecord {
     var hopeless: Set<Search> = []
     /// The owners with guaranteed work that may evict borrowers by now, but found no victims.
     var owedOwners: Set<String> = []
-    /// The running pods of `countingFirmPods`. Nil until first needed.
-    var firmPods: [Int]?
+    var holdings: Holdings = Holdings()
     var surgeThousandths: [Rollout: Int] = [:]
     /// Nil until first needed. `models` and `modelByNode` are set with it.
     var scopes: [GuaranteeScope]?

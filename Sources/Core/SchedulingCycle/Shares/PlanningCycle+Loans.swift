@@ -209,48 +209,6 @@ extension PlanningCycle {
             }
     }
 
-    /// Also counts the pods as firm that only a budget, too few retries or their gang protects.
-    ///
-    /// - Complexity: One pass over the pods for each plan, and one over the firm and the starting pods for each call.
-    mutating func countingFirmPods(in before: OwnerShares) -> OwnerShares {
-        let (pods, tree) = (self.snapshot.pods, self.state.groups)
-        guard !self.snapshot.budgets.isEmpty || !before.podCountByJob.isEmpty || !tree.groups.isEmpty else {
-            return before
-        }
-        // A Job may have pods on several models.
-        let jobPodCounts: [ControllerKey: Int] = (before.model == nil ? before : self.sharesAfterPreemption())
-            .podCountByJob
-        let rule: TakeBackRule = TakeBackRule(.always, budgets: self.snapshot.budgets, podCountByJob: jobPodCounts)
-        let running: [Int] =
-            self.guarantees.firmPods ?? self.firmPods(among: pods.indices.filter { pods[$0].node != nil }, rule)
-        self.guarantees.firmPods = running
-        let cleared: [NodeHolds.Hold] = self.holds.all.filter(\.cause.isBeingCleared)
-        let (starting, victims) = (self.placedPods + cleared.flatMap(\.pods), Set(cleared.flatMap(\.awaited)))
-        let gangs: Set<Int> = Set(starting.map { tree.topGroupByPod[$0] }).subtracting([-1])
-        let others: [Int] = running.filter { !gangs.contains(tree.topGroupByPod[$0]) }
-        var shares = before
-        for pod in others + self.firmPods(among: starting + self.runningPeers(of: starting), rule)
-        where self.runs(pod, on: before.model) && !victims.contains(pod) {
-            shares.countAsFirm(pods[pod])
-        }
-        return shares
-    }
-
-    func firmPods(among placed: [Int], _ rule: TakeBackRule) -> [Int] {
-        let tree = self.state.groups
-        return rule.firmPods(
-            placed, in: self.snapshot.pods,
-            gang: { tree.topGroupByPod[$0] < 0 ? nil : tree.groups[tree.topGroupByPod[$0]].key },
-            group: self.snapshot.group
-        ).keys.sorted()
-    }
-
-    /// The members of these pods' gangs that had a node before this plan.
-    func runningPeers(of pods: [Int]) -> [Int] {
-        let gangs: Set<Int> = Set(pods.map { self.state.groups.topGroupByPod[$0] }).subtracting([-1])
-        return gangs.flatMap { self.state.groups.pods(below: $0) }.filter { self.snapshot.pods[$0].node != nil }
-    }
-
     /// - Parameter isFinal: False if the unit may still use another model.
     private mutating func refuseLoan(to unit: DemandUnit, _ refusal: LoanRefusal, isFinal: Bool = true) {
         let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
@@ -285,7 +243,7 @@ extension PlanningCycle {
         for (job, own) in Dictionary(grouping: pods.filter { $0.jobRetries != nil }, by: \.controller) {
             counts[job] = max(own.count, own.count { $0.node == nil } + jobPodCounts[job, default: 0])
         }
-        return TakeBackRule(.always, budgets: self.snapshot.budgets, podCountByJob: counts).obstacle(to: pods)
+        return TakeBackRule(.always, budgets: self.state.budgets, podCountByJob: counts).obstacle(to: pods)
     }
 
     /// The members that have a node, if the unit's gang is below its minimum.
@@ -347,6 +305,6 @@ extension PlanningCycle {
     }
 
     private func hasBudget(_ pod: PodState) -> Bool {
-        !pod.budgetYields && self.snapshot.budgets.contains { $0.covers(pod) }
+        !pod.budgetYields && !self.state.budgets.positions(covering: pod).isEmpty
     }
 }

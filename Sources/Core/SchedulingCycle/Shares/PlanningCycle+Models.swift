@@ -8,6 +8,8 @@ struct GuaranteeScope {
     let nodes: NodeBitset?
     /// The shares before this plan. Nil for all GPUs, whose shares the `Placer` keeps up to date.
     fileprivate let before: OwnerShares?
+
+    static let allModels: GuaranteeScope = GuaranteeScope(model: nil, nodes: nil, before: nil)
 }
 
 /// Counts what the owners hold of each GPU model.
@@ -19,7 +21,7 @@ extension PlanningCycle {
         let models: GPUModels = GPUModels(policy, nodes: snapshot.nodes)
         let byNode: [String?] = models.all == [nil] ? [] : snapshot.nodes.map { models[$0.name] }
         let scopes: [GuaranteeScope] = models.all.map { model in
-            guard let model else { return GuaranteeScope(model: nil, nodes: nil, before: nil) }
+            guard let model else { return .allModels }
             let own: [NodeState] = self.nodesAndTemplates(of: model, among: byNode)
             let pods: [PodState] = snapshot.pods.filter { pod in
                 if pod.node != nil || pod.standIn != nil { return models[pod.node ?? pod.nominatedNode] == model }
@@ -50,22 +52,6 @@ extension PlanningCycle {
         if let before = scope.before ?? self.memory.shares { return before }
         let shares: OwnerShares = OwnerShares(self.rules.policy, of: self.snapshot.pods)
         self.memory.shares = shares
-        return shares
-    }
-
-    /// The shares once this plan's victims are gone, and the pods that wait only for that have started.
-    ///
-    /// - Parameter scope: Nil for all GPUs.
-    mutating func sharesAfterPreemption(in scope: GuaranteeScope? = nil) -> OwnerShares {
-        var shares: OwnerShares = self.sharesBeforePlan(
-            in: scope ?? GuaranteeScope(model: nil, nodes: nil, before: nil))
-        let holds: [NodeHolds.Hold] = self.holds.all.filter(\.cause.isBeingCleared)
-        for pod in self.placedPods + holds.flatMap(\.pods) where self.runs(pod, on: shares.model) {
-            shares.count(placed: self.snapshot.pods[pod], sign: 1)
-        }
-        for pod in holds.flatMap(\.awaited) where self.runs(pod, on: shares.model) {
-            shares.count(self.snapshot.pods[pod], sign: -1)
-        }
         return shares
     }
 

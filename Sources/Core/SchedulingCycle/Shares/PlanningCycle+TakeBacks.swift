@@ -151,10 +151,12 @@ extension PlanningCycle {
         else { return false }
         let plain = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
         let fits: Bool = self.fitsLater(unit, on: nodes)
-        guard let victims = fits ? [] : self.borrowers(displacedBy: unit, on: nodes, from: excess) else {
-            if let key { self.guarantees.hopeless.insert(key) }
-            return false
+        func find(in cycle: inout PlanningCycle) -> [VictimUnit]? {
+            let victims: [VictimUnit]? = cycle.borrowers(displacedBy: unit, on: nodes, from: excess)
+            if victims == nil, let key { cycle.guarantees.hopeless.insert(key) }
+            return victims
         }
+        guard let victims = fits ? [] : self.victims(of: unit, on: nodes, for: .takeBack, find) else { return false }
         // Waiting saves no eviction if the unit would preempt meanwhile.
         guard
             time <= self.rules.now

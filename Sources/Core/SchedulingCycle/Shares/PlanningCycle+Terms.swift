@@ -10,10 +10,10 @@ extension PlanningCycle {
         guard !self.rules.policy.guarantees.isEmpty, !assignments.isEmpty else { return }
         self.markBorrowers(among: &assignments)
         let (pods, tree) = (self.snapshot.pods, self.state.groups)
-        let rule: TakeBackRule = TakeBackRule(
-            .always, budgets: self.snapshot.budgets, podCountByJob: self.sharesAfterPreemption().podCountByJob)
-        let peers: [Int] = self.runningPeers(of: self.placedPods)
-        let firm: Set<Int> = Set(self.firmPods(among: self.placedPods + peers, rule))
+        let counts: [ControllerKey: Int] = self.sharesAfterPreemption().podCountByJob
+        let rule: TakeBackRule = TakeBackRule(.always, budgets: self.state.budgets, podCountByJob: counts)
+        let peers: [Int] = self.state.runningPeers(of: self.placedPods)
+        let firm: Set<Int> = Set(self.state.firmPods(among: self.placedPods + peers, podCountByJob: counts))
         // A member that joins a borrowing gang must not protect it.
         let needed: [Int] = peers.filter { pods[$0].usesDevices && pods[$0].stopCost.peerLoss != .goesOn }
         let borrowing: [Int: Bool] = Dictionary(needed.map { (tree.topGroupByPod[$0], pods[$0].mustReturnLoan) }) {

@@ -19,6 +19,9 @@ package struct Trial: Sendable {
     private var reservations: [Reservation] = []
     private var turns: [PodKey: Int] = [:]
     private var owedOwners: Set<String> = []
+    private var base: TrialBase = TrialBase()
+    /// The nodes that were held for pods which have started since.
+    package private(set) var releasedNodes: Set<NodeName> = []
 
     /// A trial of a cluster for which no plan has decided anything.
     ///
@@ -34,9 +37,10 @@ package struct Trial: Sendable {
     /// - Parameter slowNodes: Nodes that may not become free in time, so that their preemptors still wait.
     package init(
         after plan: Plan, of snapshot: ClusterSnapshot, _ configuration: PlannerConfiguration, atSeconds now: Int64,
-        slowNodes: Set<NodeName> = []
+        slowNodes: Set<NodeName> = [], base: TrialBase = TrialBase()
     ) {
         self.init(snapshot, configuration, atSeconds: now)
+        self.base = base
         self.reservations = plan.reservations.filter { $0.standIn == nil && !$0.cause.isBeingCleared }
         self.owedOwners = plan.owedOwners
         for (turn, entry) in plan.queue.enumerated() {
@@ -64,10 +68,13 @@ package struct Trial: Sendable {
             if let rank = place.rank { self.pods[index].rank = rank }
             if let group = self.pods[index].group { groups.insert(group) }
         }
+        for held in self.reservations where held.places.contains(where: { places[$0.pod] != nil }) {
+            self.releasedNodes.formUnion(held.nodes)
+        }
         guard !standIns.isEmpty else { return }
         let gangs: Set<PodGroupKey?> = Set(groups.map(GroupHierarchy(self.groups).gang(of:)))
         for index in standIns where gangs.contains(self.pods[index].standIn?.workload.gang) {
-            self.pods[index].nominatedNode = nil
+            if let node = self.pods[index].nominatedNode.take() { self.releasedNodes.insert(node) }
         }
     }
 
@@ -95,6 +102,13 @@ package struct Trial: Sendable {
         self.reservations.removeAll { !names.isDisjoint(with: $0.nodes) }
     }
 
+    /// Books the changes so far, so that the copies of this trial pay only for their own. Most copies withhold nearly all
+    /// waiting pods, so those are left out.
+    package mutating func prepareForCopies() {
+        let waiting: [PodKey] = self.pods.filter { $0.node == nil && $0.standIn == nil }.map(\.key)
+        self.base.prepare(for: self.snapshot(withholding: Set(waiting)), self.configuration.queue)
+    }
+
     // MARK: Answers
 
     /// - Complexity: Sorts the nodes and pods.
@@ -110,8 +124,19 @@ package struct Trial: Sendable {
     /// - Throws: `RefusedPlan` if the verifier rejects the result, which is a bug in Berth.
     package func starts() throws(RefusedPlan) -> [Assignment] { try self.plan(detail: .pending).assignments }
 
-    /// Like `starts`, and also says why the other pods would wait.
-    package func plan() throws(RefusedPlan) -> Plan { try self.plan(detail: .reasons) }
+    /// The waiting pods that may not borrow.
+    package func podsAboveGuarantee() throws(RefusedPlan) -> [PendingPod] {
+        try self.plan(detail: .pending).pending.filter { $0.reason == .aboveGuarantee }
+    }
+
+    /// Like `starts`, and also says whether new nodes would help the other pods.
+    ///
+    /// - Parameter pods: See `PlannerConfiguration.diagnosedPods`.
+    package func plan(diagnosing pods: Set<PodKey> = []) throws(RefusedPlan) -> Plan {
+        var trial: Trial = self
+        trial.configuration.diagnosedPods = pods
+        return try trial.plan(detail: .reasons)
+    }
 
     /// The victims of each preemption that the waiting pods would make.
     package func victims() throws(RefusedPlan) -> [[PodKey]] {
@@ -121,19 +146,41 @@ package struct Trial: Sendable {
     }
 
     private func plan(detail: PlanDetail) throws(RefusedPlan) -> Plan {
-        let holders: Set<PodKey> = Set(self.reservations.flatMap(\.places).map(\.pod))
-        let absent: Set<PodKey> = self.withheld.subtracting(holders)
-        let pods: [PodState] =
-            absent.isEmpty ? self.pods : self.pods.filter { $0.node != nil || !absent.contains($0.key) }
+        let base: TrialBase = self.base(for: self.snapshot(withholding: self.withheld))
         return try Planner(configuration: self.configuration(detail, withholding: self.withheld))
-            .plan(self.snapshot(with: pods), atSeconds: self.nowSeconds)
+            .plan(base.state, memory: base.memory, atSeconds: self.nowSeconds)
     }
 
-    func configuration(_ detail: PlanDetail, withholding withheld: Set<PodKey>) -> PlannerConfiguration {
+    /// A cycle in which no waiting pod starts, and all keep their reservations.
+    func cycleWithoutStarts() -> PlanningCycle {
+        let waiting: Set<PodKey> = Set(self.pods.lazy.filter { $0.node == nil }.map(\.key))
+        let base: TrialBase = self.base(for: self.snapshot)
+        var cycle: PlanningCycle = PlanningCycle(
+            deciding: Planner.prepared(base.state), self.configuration(.decisions, withholding: waiting),
+            atSeconds: self.nowSeconds)
+        cycle.memory = base.memory
+        cycle.placeDemand()
+        return cycle
+    }
+
+    private func base(for snapshot: ClusterSnapshot) -> TrialBase {
+        var base: TrialBase = self.base
+        base.update(to: snapshot, self.configuration.queue)
+        return base
+    }
+
+    private func configuration(_ detail: PlanDetail, withholding withheld: Set<PodKey>) -> PlannerConfiguration {
         var configuration: PlannerConfiguration = self.configuration
         configuration.detail = detail
         configuration.trial = TrialTerms(self.reservations, withheld: withheld, owedOwners: self.owedOwners)
         return configuration
+    }
+
+    /// A withheld pod stays only if it has a reservation.
+    private func snapshot(withholding withheld: Set<PodKey>) -> ClusterSnapshot {
+        let absent: Set<PodKey> = withheld.subtracting(self.reservations.flatMap(\.places).map(\.pod))
+        return self.snapshot(
+            with: absent.isEmpty ? self.pods : self.pods.filter { $0.node != nil || !absent.contains($0.key) })
     }
 
     private func snapshot(with pods: [PodState]) -> ClusterSnapshot {
@@ -146,7 +193,8 @@ extension PlannerConfiguration {
     /// These settings without preemption, and without the searches that only a report needs.
     package var forTrials: PlannerConfiguration {
         var configuration: PlannerConfiguration = self
-        (configuration.preempts, configuration.searchesFixes, configuration.provesBound) = (false, false, false)
+        configuration.preempts = false
+        configuration.skipReports()
         return configuration
     }
 }

@@ -9,15 +9,7 @@ package struct UnheldCapacity {
     private var cycle: PlanningCycle
     private var nodesByDomains: [[TopologyDomain]: NodeBitset] = [:]
 
-    /// - Complexity: Compiles the cluster once.
-    package init(_ trial: Trial) {
-        let waiting: Set<PodKey> = Set(trial.pods.filter { $0.node == nil }.map(\.key))
-        self.trial = trial
-        self.cycle = PlanningCycle(
-            Planner.prepared(SolverState(trial.snapshot)), trial.configuration(.pending, withholding: waiting),
-            atSeconds: trial.nowSeconds)
-        self.cycle.placeDemand()
-    }
+    package init(_ trial: Trial) { (self.trial, self.cycle) = (trial, trial.cycleWithoutStarts()) }
 
     /// The nodes of those waiting members of one gang that fit, the largest first.
     ///

@@ -2,9 +2,9 @@
 /// Only the verifier has a count of its own.
 package struct EvictionLedger: Sendable {
     /// With what they still allow.
-    package private(set) var budgets: [DisruptionBudget]
+    package var budgets: [DisruptionBudget] { self.index.all }
     package private(set) var jobLosses: JobLosses
-    private var selectorsByNamespace: [String: SelectorIndex<Int>] = [:]
+    private var index: BudgetIndex
     private let minRunSeconds: Int64
     private let nowSeconds: Int64
 
@@ -14,11 +14,8 @@ package struct EvictionLedger: Sendable {
         budgets: [DisruptionBudget] = [], terminating: [PodState] = [], minRunSeconds: Int64 = 0,
         atSeconds now: Int64 = 0
     ) {
-        (self.budgets, self.jobLosses) = (budgets, JobLosses(leaving: terminating))
+        (self.index, self.jobLosses) = (BudgetIndex(budgets), JobLosses(leaving: terminating))
         (self.minRunSeconds, self.nowSeconds) = (minRunSeconds, now)
-        for (index, budget) in budgets.enumerated() {
-            self.selectorsByNamespace[budget.namespace, default: SelectorIndex()].add(index, budget.selector)
-        }
     }
 
     /// What keeps these pods from being evicted together; nil if nothing does. A budget is named last.
@@ -54,9 +51,7 @@ package struct EvictionLedger: Sendable {
     package mutating func spend(_ pods: some Sequence<PodState>) {
         for pod in pods where !pod.isTerminating {
             self.jobLosses.add(pod)
-            for budget in self.budgets(of: pod) where self.budgets[budget].disruptionsAllowed > 0 {
-                self.budgets[budget].disruptionsAllowed -= 1
-            }
+            if pod.node != nil { self.index.spend(on: pod) }
         }
     }
 
@@ -93,8 +88,6 @@ package struct EvictionLedger: Sendable {
 
     /// A pod without a node counts against no budget.
     private func budgets(of pod: PodState) -> [Int] {
-        guard !self.budgets.isEmpty, pod.node != nil else { return [] }
-        let candidates = self.selectorsByNamespace[pod.key.namespace]?.candidates(for: pod.labels) ?? []
-        return candidates.filter { self.budgets[$0].covers(pod) }
+        pod.node == nil ? [] : self.index.positions(covering: pod)
     }
 }

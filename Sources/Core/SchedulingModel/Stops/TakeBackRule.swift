@@ -16,21 +16,18 @@ package struct TakeBackRule {
     }
 
     private let time: Time
-    private let budgets: [DisruptionBudget]
+    private let budgets: BudgetIndex
     private let podCountByJob: [ControllerKey: Int]
 
     /// - Parameter podCountByJob: How many pods share each Job's retries.
-    package init(_ time: Time, budgets: [DisruptionBudget], podCountByJob: [ControllerKey: Int]) {
-        (self.time, self.podCountByJob) = (time, podCountByJob)
-        self.budgets = time == .now ? budgets.filter { $0.disruptionsAllowed <= 0 } : budgets
+    package init(_ time: Time, budgets: BudgetIndex, podCountByJob: [ControllerKey: Int]) {
+        (self.time, self.budgets, self.podCountByJob) = (time, budgets, podCountByJob)
     }
 
     /// What protects any of these pods, which stop together; nil if nothing does. A budget is named first.
     package func obstacle(to pods: some Collection<PodState>) -> Protection? {
         if self.time == .now, pods.contains(where: \.isProtected) { return .notPreemptible }
-        if pods.contains(where: { pod in !pod.budgetYields && self.budgets.contains { $0.covers(pod) } }) {
-            return .budget
-        }
+        if pods.contains(where: self.isHeldByBudget) { return .budget }
         for pod in pods {
             if let lasting = self.time == .now ? pod.obstacleToReturn : pod.obstacleToTakeBack { return lasting }
         }
@@ -38,6 +35,13 @@ package struct TakeBackRule {
             (self.time == .always || $0.keepsRetriesInTakeBack)
                 && $0.lacksRetries(amongPodCount: self.podCountByJob[$0.controller, default: 1])
         } ? .retries : nil
+    }
+
+    private func isHeldByBudget(_ pod: PodState) -> Bool {
+        !pod.budgetYields
+            && self.budgets.positions(covering: pod).contains {
+                self.time == .always || self.budgets.all[$0].disruptionsAllowed <= 0
+            }
     }
 
     /// The *firm* pods: those with devices that cannot be stopped, because they or other members of their gang are protected.
@@ -57,13 +61,13 @@ package struct TakeBackRule {
         for pod in placed where !pods[pod].isTerminating {
             if let gang = gang(pod) {
                 membersByGang[gang, default: []].append(pod)
-                firm[pod] = own(pod)
-            } else if pods[pod].usesDevices {
-                firm[pod] = own(pod)
+            } else if !pods[pod].usesDevices {
+                continue
             }
+            if let obstacle = own(pod) { firm[pod] = obstacle }
         }
         for (key, members) in membersByGang {
-            let protected: Set<Int> = Set(members.filter { firm[$0] != nil })
+            let protected: Set<Int> = Set(members.lazy.filter { firm[$0] != nil })
             guard let first = protected.min(by: { pods[$0].key < pods[$1].key }), let top = group(key),
                 !top.isEvictedSingly
             else { continue }

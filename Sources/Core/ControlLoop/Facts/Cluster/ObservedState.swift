@@ -9,7 +9,10 @@ struct ObservedState: Sendable {
     private(set) var pods = PodTable()
     private(set) var gangs = GangDirectory()
     private(set) var topology = Topology()
-    private(set) var budgets: [DisruptionBudget] = []
+    private(set) var budgetIndex: BudgetIndex = BudgetIndex([])
+    var budgets: [DisruptionBudget] { self.budgetIndex.all }
+    /// Says who owns a pod. Set it before the first pod.
+    var policy: QueuePolicy = QueuePolicy()
     /// Whether a first list has arrived.
     private(set) var hasSynced = false
     /// Whether the watch of pods or nodes is failing, so that this state may be outdated.
@@ -34,6 +37,8 @@ struct ObservedState: Sendable {
     private var podsByNode: [NodeName: Set<PodKey>] = [:]
     private var podsByGroup: [PodGroupKey: Set<PodKey>] = [:]
     private var podsByService: [ServiceKey: Set<PodKey>] = [:]
+    /// The pods that can count for a guarantee. Empty without guarantees.
+    private var podsByOwner: [String: Set<PodKey>] = [:]
     /// The pending pods that are in no gang.
     private var waitingByController: [ControllerKey: Set<PodKey>] = [:]
 
@@ -73,6 +78,15 @@ struct ObservedState: Sendable {
     /// In no particular order.
     func pods(of service: ServiceKey) -> [ObservedPod] {
         self.podsByService[service]?.compactMap { self.pods[$0] } ?? []
+    }
+
+    /// The owner's pods with devices, and those that share a gang or retries with others. In no particular order.
+    func pods(ofOwner owner: String) -> [ObservedPod] { self.podsByOwner[owner]?.compactMap { self.pods[$0] } ?? [] }
+
+    private func countingOwner(of pod: PodState?) -> String? {
+        guard !self.policy.guarantees.isEmpty, let pod, pod.usesDevices || pod.group != nil || pod.jobRetries != nil
+        else { return nil }
+        return self.policy.owner(of: pod)
     }
 
     func node(of machine: MachineID) -> NodeState? { self.nodeByMachine[machine].flatMap { self.nodes[$0] } }
@@ -136,6 +150,8 @@ struct ObservedState: Sendable {
         self.podsByGroup.move(key, from: old?.state.group, to: new?.state.group)
         self.podsByService.move(key, from: old?.replica?.service, to: new?.replica?.service)
         self.waitingByController.move(key, from: old?.state.waitingController, to: new?.state.waitingController)
+        let (from, to): (String?, String?) = (self.countingOwner(of: old?.state), self.countingOwner(of: new?.state))
+        self.podsByOwner.move(key, from: from, to: to)
         self.owners.count(old, replacedBy: new)
         if new?.launcher != nil {
             self.launchers.insert(key)
@@ -169,7 +185,7 @@ struct ObservedState: Sendable {
 
     mutating func take(_ topology: Topology) { self.topology = topology }
 
-    mutating func take(_ budgets: [DisruptionBudget]) { self.budgets = budgets }
+    mutating func take(_ budgets: [DisruptionBudget]) { self.budgetIndex.update(to: budgets) }
 }
 
 extension NodeState {

@@ -317,14 +317,13 @@ extension NodeState {
     ) {
         for (key, value) in self.labels where seen.node.labels[key] == nil && seen.passingLabels[key] != value {
             let isDeclared = pool.declaredLabels[key] != nil
-            // The node may be of another capacity type.
-            if !isDeclared, Self.capacityLabels.contains(where: { key.contains($0) }) { continue }
             guard isDeclared ? isCurrent : isSameType,
                 !peers.contains(where: { $0.node.labels[key] != nil || $0.passingLabels[key] == value })
             else {
                 continue
             }
-            self.labels[key] = nil
+            // The node may be of another capacity type.
+            if isDeclared || !Self.capacityLabels.contains(where: { key.contains($0) }) { self.labels[key] = nil }
         }
     }
 

@@ -23,6 +23,9 @@ struct Analyses: Sendable {
     /// What the last published analysis has left waiting.
     private(set) var waitingWork: WaitingWork = WaitingWork()
 
+    /// Whether pods have come since the last request, and found no place. They wait for a purchase and for their reason.
+    var hasArrivals: Bool = false
+
     mutating func note(_ reach: ChangeReach) { self.reach = max(self.reach, reach) }
 
     var isWanted: Bool { self.present.wishes > self.published.wishes }
@@ -42,7 +45,7 @@ struct Analyses: Sendable {
     /// - Returns: The request's number, and whether the cluster has changed since the last published analysis.
     mutating func request() -> (number: UInt64, isNews: Bool) {
         self.requestCount += 1
-        self.reach = .nodesWithoutDevices
+        (self.reach, self.hasArrivals) = (.nodesWithoutDevices, false)
         self.awaited = (self.requestCount, self.present)
         return (self.requestCount, self.present.news > self.published.news)
     }

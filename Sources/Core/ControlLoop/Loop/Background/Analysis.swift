@@ -11,6 +11,8 @@ package struct Analysis: Sendable {
     var snapshotDigest = ""
     /// Set only by a background analysis with detail `.reasons` and an accepted plan.
     var waitingWork: WaitingWork = WaitingWork()
+    /// Nil if the analysis has explained all pods itself.
+    var reasons: Explanations.Handover?
     let time: Instant
     let snapshot: ClusterSnapshot
     let outcome: PlanOutcome
@@ -23,6 +25,7 @@ package struct Analysis: Sendable {
     let moveObstacles: [PodKey: MoveObstacle]
     let spares: Spares
     let precautions: Precautions
+    let trialBase: Indirect<TrialBase>
 
     /// The report of this analysis.
     ///
@@ -69,16 +72,29 @@ package struct AnalysisRequest: Sendable {
         let snapshot = loop.kept.snapshot.whole
         var configuration = loop.plannerConfiguration
         configuration.detail = detail
+        let seconds = loop.configuration.wallTime(at: self.time).seconds
+        let renewal: ExplanationRequest = ExplanationRequest(
+            snapshot: snapshot, configuration: configuration, seconds: seconds)
+        if detail == .reasons {
+            loop.explanations.shorten(
+                &configuration, for: snapshot, limit: loop.configuration.explainedPairLimit,
+                actsOnFixes: loop.cleanups.autoscaler != nil || !loop.bookings.requestByStandIn.isEmpty)
+        }
         var outcome: PlanOutcome
         do throws(RefusedPlan) {
-            let seconds = loop.configuration.wallTime(at: self.time).seconds
             outcome = PlanOutcome(
                 try Planner(configuration: configuration).plan(
                     snapshot, on: &loop.compiled, atSeconds: seconds))
         } catch {
             outcome = PlanOutcome(error)
         }
-        var analysis = loop.analysis(of: outcome, snapshot, isNews: self.isNews || changes?.isEmpty != true, self.time)
+        let isNews: Bool = self.isNews || changes?.isEmpty != true
+        var analysis = loop.analysis(of: outcome, snapshot, isNews: isNews, self.time)
+        if configuration.diagnosedPods != nil {
+            analysis.reasons = Explanations.Handover(
+                reasons: KnownReasons(in: outcome.plan, of: snapshot),
+                renewal: isNews ? renewal : nil)
+        }
         analysis.number = self.number
         if detail == .reasons, case .accepted = outcome.verdict {
             let mayGetNodes: Bool = loop.managesNodes || loop.cleanups.autoscaler != nil
@@ -86,5 +102,19 @@ package struct AnalysisRequest: Sendable {
         }
         if analysis.survey?.steps.isEmpty == false { analysis.snapshotDigest = loop.kept.digest() }
         return analysis
+    }
+}
+
+/// The search for the reasons and fixes of all pods that an analysis has left waiting. It can run on any thread.
+package struct ExplanationRequest: Sendable {
+    let snapshot: ClusterSnapshot
+    let configuration: PlannerConfiguration
+    /// Seconds since 1970.
+    let seconds: Int64
+
+    /// A plan that the verifier refuses gives no reasons. The next analysis then looks for them, and reports the refusal.
+    package func run() -> KnownReasons {
+        let plan: Plan? = try? Planner(configuration: self.configuration).plan(self.snapshot, atSeconds: self.seconds)
+        return KnownReasons(in: plan ?? Plan(), of: self.snapshot)
     }
 }

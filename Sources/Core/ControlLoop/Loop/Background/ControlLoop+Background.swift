@@ -13,6 +13,9 @@ extension ControlLoop {
     package var nextAnalysisMillis: Int64? {
         guard self.wantsAnalysis else { return nil }
         if self.isPurchaseDue { return self.now.millis }
+        if self.analyses.hasArrivals, !self.isIdleStandby {
+            return self.analysisPace.arrivalPauseEnd.millis
+        }
         let canWait: Bool = self.isIdleStandby || !self.analyses.isAwaiting && self.isAnalysisRoutine
         return (canWait ? self.analysisPace.longPauseEnd : self.analysisPace.pauseEnd).millis
     }
@@ -79,6 +82,19 @@ extension ControlLoop {
             number: number, loop: view, isNews: isNews, time: view.lastMillis)
     }
 
+    /// When the next explanation of a large backlog may begin, which may be in the past. Nil if none is wanted.
+    package var nextExplanationMillis: Int64? { self.explanations.nextStart?.millis }
+
+    /// The caller runs it on a thread that no analysis waits for, and passes the result to `receive`.
+    package mutating func takeExplanationRequest() -> ExplanationRequest? { self.explanations.takeRequest() }
+
+    /// The next analysis publishes the reasons.
+    package mutating func receive(_ reasons: KnownReasons, took duration: Duration, untilMillis end: Int64) {
+        if self.explanations.receive(reasons, took: duration, until: Instant(millis: end)) {
+            self.analyses.want(after: .nodesWithoutDevices)
+        }
+    }
+
     /// The next `step` acts on the analysis and publishes it.
     package mutating func receive(_ analysis: Analysis) { self.analyses.receive(analysis) }
 
@@ -87,6 +103,7 @@ extension ControlLoop {
         let asked = self.outbox.podActions.count
         self.cycleCount += 1
         self.publish(analysis, now)
+        self.explanations.note(analysis.reasons)
         self.outbox.record(self.records(ofActionsFrom: asked, digest: analysis.snapshotDigest, now))
         // The placer tries a refused workload again only if a quick count gives hope. The plan of the whole cluster
         // finds the rest, such as victims for a workload that has waited.

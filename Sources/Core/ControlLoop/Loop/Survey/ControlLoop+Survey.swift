@@ -10,9 +10,14 @@ extension ControlLoop {
     }
 
     /// - Parameter isNews: Whether the cluster may have changed since the last analysis that was published.
-    func analysis(of outcome: PlanOutcome, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Instant) -> Analysis {
+    mutating func analysis(
+        of outcome: PlanOutcome, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Instant
+    ) -> Analysis {
         var survey: CapacitySurvey?
         if case .accepted = outcome.verdict {
+            if self.managesNodes {
+                self.trialBase.wrappedValue.prepare(for: snapshot, self.configuration.planner.queue)
+            }
             survey = self.surveyCapacity(outcome.plan, snapshot, isNews: isNews, now)
         }
         return Analysis(
@@ -21,7 +26,7 @@ extension ControlLoop {
             impairedGangs: self.impairedGangs.find(on: self.health.unhealthyNodes, outcome.plan, self.view),
             anchors: self.view.anchors,
             moveObstacles: self.configuration.planner.searchesFixes ? MoveCandidates(self.view).obstacles() : [:],
-            spares: self.holds.spares, precautions: self.precautions)
+            spares: self.holds.spares, precautions: self.precautions, trialBase: self.trialBase)
     }
 
     /// Works out what to buy, scale down and evict. It may run on another thread, on a copy of the loop.
@@ -184,13 +189,14 @@ private struct Draft {
         self.add(outlook.servedGangs(self.view).map(Proposal.moveGang))
         let reserved = outlook.nodesForRunningPods(self.view).union(promised).union(
             moves.flatMap(\.places).map(\.node))
-        let isBuying = purchases?.purchases.isEmpty == false
-        self.add(
-            try self.loop.methods.emptying.survey(plan, snapshot, besides: reserved, isBuying: isBuying, self.view))
-        self.add(
-            try self.loop.methods.replacements.survey(
-                plan, snapshot, besides: reserved, isNews: isNews, self.view))
-
+        if self.loop.configuration.searchesSavings {
+            let isBuying = purchases?.purchases.isEmpty == false
+            self.add(
+                try self.loop.methods.emptying.survey(plan, snapshot, besides: reserved, isBuying: isBuying, self.view))
+            self.add(
+                try self.loop.methods.replacements.survey(
+                    plan, snapshot, besides: reserved, isNews: isNews, self.view))
+        }
         var decision = outlook.decision(purchases, self.view)
         decision.podsWithoutDestination = leaving.drained.subtracting(moves.flatMap(\.pods))
         decision.keptNodes = self.loop.methods.emptying.keptNodes(self.view)

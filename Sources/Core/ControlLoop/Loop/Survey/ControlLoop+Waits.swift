@@ -1,10 +1,17 @@
 import Primitives
-import SchedulingCycle
+package import SchedulingCycle
 import SchedulingModel
 
 extension ControlLoop {
     /// What the last survey has found about waiting pods, if its plan did not know that.
     package var newFindings: PurchaseWaits? { self.hasNewFindings ? self.purchaseWaits.findings : nil }
+
+    /// The planner's settings for a next cycle that knows all findings of the last survey.
+    package var informedPlanner: PlannerConfiguration {
+        var loop: ControlLoop = self
+        loop.purchaseWaits = self.purchaseWaits.findings
+        return loop.plannerConfiguration
+    }
 
     /// For `berth plan`, whose loops run one cycle each. Call it once the loop leads, and before that cycle.
     package mutating func use(findings: PurchaseWaits) { self.purchaseWaits = findings }
