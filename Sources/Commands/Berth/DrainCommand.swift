@@ -64,9 +64,13 @@ struct DrainCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let run = DrainRun(
+        var run = DrainRun(
             names: self.nodes, selector: self.selector, self.undo ? .undo : .drain(bySeconds: self.drainSeconds),
             isDryRun: self.dryRun, atSeconds: Self.nowSeconds)
-        throw Terminal.write(await run.respond(kubeconfig: self.kubeconfig, context: self.context))
+        throw Terminal.write(
+            await ProgressLine.showing { progress in
+                run.progress = progress
+                return await run.respond(kubeconfig: self.kubeconfig, context: self.context)
+            })
     }
 }

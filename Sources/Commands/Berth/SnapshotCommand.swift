@@ -31,9 +31,13 @@ struct SnapshotCommand: AsyncParsableCommand {
     var context: String?
 
     func run() async throws {
-        let run = SnapshotRun(
+        var run = SnapshotRun(
             namespace: self.namespace, configurationFile: self.configurationFile,
             version: "\(Berth.configuration.version) (\(Berth.commit))", atSeconds: Int64(Date().timeIntervalSince1970))
-        throw Terminal.write(await run.respond(kubeconfig: self.kubeconfig, context: self.context))
+        throw Terminal.write(
+            await ProgressLine.showing { progress in
+                run.progress = progress
+                return await run.respond(kubeconfig: self.kubeconfig, context: self.context)
+            })
     }
 }

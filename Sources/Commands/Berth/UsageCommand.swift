@@ -84,7 +84,11 @@ struct UsageCommand: AsyncParsableCommand {
             configurationFile: self.configurationFile,
             files: self.files, kubeconfig: self.kubeconfig, context: self.context, output: self.output)
         run.selector = try self.labels()
-        throw Terminal.write(await run.respond())
+        throw Terminal.write(
+            await ProgressLine.showing { progress in
+                run.progress = progress
+                return await run.respond()
+            })
     }
 }
 

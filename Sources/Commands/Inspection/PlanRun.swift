@@ -37,6 +37,9 @@ package struct PlanRun: Sendable {
         /// Without nodes, it is the forecast for those that are drained already.
         package var drain: (nodes: [NodeName], seconds: Int64)?
 
+        /// Whether the whole plan is printed, and not only an answer that follows from it.
+        var showsPlan: Bool { self.explain == nil && self.drain == nil && !self.listsQueue }
+
         /// Asks for the output of `berth queue`.
         package mutating func listQueue(in namespace: String?) {
             (self.listsQueue, self.queueNamespace) = (true, namespace)
@@ -255,26 +258,24 @@ package struct PlanRun: Sendable {
         let waiting = snapshot.pods.count { $0.schedulingPhase == .pending }
         self.progress("planning \(waiting) pods on \(snapshot.nodes.count) nodes")
         do throws(RefusedPlan) {
-            let facts = LoopFacts(
-                records: records, quotas: QuotaRoom(objects), refusals: objects.compactMap(KubeletRefusal.init),
-                stranded: Self.strandedPods(objects, cluster.snapshot), moved: Self.movedPods(objects),
-                leaving: Self.podsWithOwnGrace(objects),
-                foreign: snapshot.foreignPods(among: objects, settings),
-                // Without settings, the controller has no pools, so it buys nothing in place of spot.
-                purchaseWaits: PurchaseWaits(
-                    allowingSpotTo: found.isEmpty || !settings.isUnwritten
-                        ? [] : snapshot.pods.filter { $0.node == nil }.map(\.key)))
-            func plan(_ snapshot: ClusterSnapshot) throws(RefusedPlan) -> PublishedPlan {
-                try self.oneTick(snapshot, pools, claims, settings, facts)
-            }
-            var published = try plan(snapshot)
+            var run: DryRun = DryRun(
+                snapshot, from: objects, settings, pools: pools, claims: claims, records: records,
+                atSeconds: self.request.atSeconds)
+            run.isPaused = self.isPaused
+            // Without settings, the controller has no pools, so it buys nothing in place of spot.
+            let known: PurchaseWaits = PurchaseWaits(
+                allowingSpotTo: found.isEmpty || !settings.isUnwritten
+                    ? [] : snapshot.pods.filter { $0.node == nil }.map(\.key))
+            var progress: DryRun.Progress = DryRun.Progress(snapshot, findings: known)
+            var published = try self.plan(&progress, by: run)
             var notices: [InputDoubt] = []
             while let fewer = snapshot.withoutPods(behindPendingOnesOf: cluster.orderedSets, in: published, &notices) {
-                snapshot = fewer
-                published = try plan(snapshot)
+                (snapshot, progress) = (fewer, DryRun.Progress(fewer, findings: known))
+                published = try self.plan(&progress, by: run)
             }
             if !pools.isEmpty, let fewer = snapshot.withoutUncreatedPods(of: cluster.queued, in: published.plan) {
-                let real = try plan(fewer)
+                var created: DryRun.Progress = DryRun.Progress(fewer, findings: known)
+                let real = try run.plan(&created, .decisions)
                 (published.purchases, published.newNodes) = (real.purchases, real.newNodes)
             }
             var report = PlanReport(
@@ -282,7 +283,8 @@ package struct PlanRun: Sendable {
             report.queued = cluster.queued.filter {
                 self.request.demandNamespace ?? $0.name.namespace == $0.name.namespace
             }
-            if self.request.explain == nil, self.request.drain == nil, ![.name, .wide].contains(self.request.output) {
+            if self.request.showsPlan, ![.name, .wide].contains(self.request.output) {
+                self.progress("estimating the gain of packing")
                 report.estimatePacking(ReportSettings(settings, pools: pools))
             }
             if !published.plan.pending.isEmpty {
@@ -307,11 +309,12 @@ package struct PlanRun: Sendable {
             report.noteHiddenPods(from: self.autoscaler, settings) { pods[$0] }
             report.reviewGuarantees(
                 namespaces: Set(objects.map { $0.kind == "Namespace" ? $0.key.name : $0.key.namespace }))
-            if self.request.explain == nil, !self.request.listsQueue, report.mayTakeBackLater {
-                var later: PlanRun = self
-                later.request.atSeconds += max(settings.queue.takeBackSeconds, settings.queue.minRunSeconds)
-                if let then = try? later.oneTick(snapshot, pools, claims, settings, facts) {
-                    report.warnOfTakeBacks(in: then.plan, atSeconds: later.request.atSeconds)
+            if self.request.showsPlan, report.mayTakeBackLater {
+                self.progress("looking for later take-backs")
+                let later: Int64 =
+                    self.request.atSeconds + max(settings.queue.takeBackSeconds, settings.queue.minRunSeconds)
+                if let then = DryRun.decisions(after: published, progress, atSeconds: later) {
+                    report.warnOfTakeBacks(in: then, atSeconds: later)
                 }
             }
             self.progress("writing the plan")
@@ -322,6 +325,19 @@ package struct PlanRun: Sendable {
         } catch {
             return Self.response(to: error)
         }
+    }
+
+    /// Plans as deeply as the request needs.
+    private func plan(_ progress: inout DryRun.Progress, by run: DryRun) throws(RefusedPlan) -> PublishedPlan {
+        guard let name = self.request.explain else {
+            return try run.plan(&progress, self.request.listsQueue ? .reasons : .everything)
+        }
+        let unplanned: PlanReport = PlanReport(plan: Plan(), snapshot: progress.snapshot)
+        let subjects: [PlanReport.Subject] = unplanned.subjects(called: name, in: self.request.explainNamespace)
+        guard subjects.count == 1, let namespace = subjects[0].name.split(separator: "/").first else {
+            return try run.plan(&progress, .everything)
+        }
+        return try run.plan(&progress, .fixes(namespace: String(namespace)))
     }
 
     /// Warnings about estimated and missing prices that have decided something in this plan.
@@ -338,127 +354,6 @@ package struct PlanRun: Sendable {
             InputDoubt.estimatedPrices(in: pools.filter { estimated.contains($0.name) }),
             InputDoubt.noSpotPrice(in: pools.filter { withoutSpot.contains($0.name) }, settings),
         ].compactMap(\.self)
-    }
-
-    /// Pods that Berth pinned to a node that no longer exists. Berth wrote their node affinity, so the plan reports the
-    /// lost node, as the controller does, and not an affinity mismatch. Also the pods whose condition names a lost member,
-    /// and the released pods whose binding has failed.
-    private static func strandedPods(
-        _ objects: [ManifestObject], _ snapshot: ClusterSnapshot
-    ) -> [PodKey: ManifestObject] {
-        let pods = objects.filter { object in
-            guard object.kind == "Pod" else { return false }
-            let pin = object.value["metadata"]?["annotations"]?[PlacementMarks.pinnedNode]?.string
-            return pin.map { snapshot.nodeIndex(of: NodeName($0)) == nil } ?? false
-                || ObservedPodReader.lostMember(namedBy: object) != nil
-                || pin != nil && ObservedPodReader.schedulerVerdict(on: object)?.isError == true
-        }
-        return Dictionary(pods.map { (Self.key(ofPod: $0), $0) }) { $1 }
-    }
-
-    private static func key(ofPod object: ManifestObject) -> PodKey {
-        PodKey(namespace: object.key.namespace.isEmpty ? "default" : object.key.namespace, name: object.key.name)
-    }
-
-    /// The successors of pods that Berth has moved.
-    private static func movedPods(_ objects: [ManifestObject]) -> Set<PodKey> {
-        let pods = objects.lazy.filter {
-            $0.kind == "Pod" && $0.value["metadata"]?["annotations"]?[PlacementMarks.followsMove] != nil
-        }
-        return Set(pods.map(Self.key))
-    }
-
-    /// The pods that are terminating, or whose grace period is not Kubernetes' default.
-    private static func podsWithOwnGrace(_ objects: [ManifestObject]) -> [PodKey: ManifestObject] {
-        let pods: [ManifestObject] = objects.filter {
-            $0.kind == "Pod"
-                && ($0.value["metadata"]?["deletionTimestamp"] != nil
-                    || $0.value["spec"]?["terminationGracePeriodSeconds"]?.integer ?? 30 != 30)
-        }
-        return Dictionary(pods.map { (Self.key(ofPod: $0), $0) }) { $1 }
-    }
-
-    /// What the controller's loop would know besides the snapshot.
-    private struct LoopFacts {
-        let records: ExportedRecords
-        let quotas: QuotaRoom
-        let refusals: [KubeletRefusal]
-        /// See `strandedPods`.
-        let stranded: [PodKey: ManifestObject]
-        let moved: Set<PodKey>
-        /// See `podsWithOwnGrace`.
-        let leaving: [PodKey: ManifestObject]
-        /// See `ControlLoopConfiguration.foreignPods`.
-        let foreign: [ObservedPod]
-        var purchaseWaits: PurchaseWaits
-        /// How many more passes may follow a survey's findings.
-        var passesLeft: Int = 8
-    }
-
-    /// Runs one cycle of the controller's loop as a leader, without performing its actions.
-    private func oneTick(
-        _ snapshot: ClusterSnapshot, _ pools: [NodePool], _ claims: [LaunchClaim], _ settings: BerthConfiguration,
-        _ facts: LoopFacts
-    ) throws(RefusedPlan) -> PublishedPlan {
-        var configuration = ControlLoopConfiguration(settings)
-        configuration.epochMillis = self.request.atSeconds * 1000
-        configuration.debounceMillis = 0
-        configuration.purchaseDelayMillis = 0
-        configuration.pinMillis = 0
-        configuration.trustsClaims = true
-        if facts.records.hasSpending { configuration.spendingIntervalMillis = 30_000 }
-        configuration.foreignPods = Set(facts.foreign.map(\.state.key))
-        configuration.extenderPods = Set(facts.foreign.filter(\.asksExtender).map(\.state.key))
-        configuration.leavesPodsToAutoscaler = false
-        // The workload to explain may be the last of a long backlog.
-        if self.request.explain != nil { configuration.planner.fixStepLimit = .max }
-        var loop = ControlLoop(configuration: configuration)
-        let reader = ObservedPodReader(configuration: settings)
-        let pods = snapshot.pods.map { state -> ObservedPod in
-            var pod: ObservedPod =
-                facts.stranded[state.key].map { reader.observed($0, state) }
-                ?? ObservedPod(state: state, uid: "", version: 0, mechanism: .scheduler)
-            pod.followsMove = facts.moved.contains(state.key)
-            if let seen = facts.leaving[state.key].map({ reader.observed($0, state) }) {
-                (pod.graceSeconds, pod.terminatesBySeconds) = (seen.graceSeconds, seen.terminatesBySeconds)
-            }
-            return pod
-        }
-        let cluster = ObservedCluster(
-            nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology,
-            budgets: snapshot.budgets, pools: pools, claims: claims)
-        _ = loop.step([.leadershipGained], atMillis: 0)
-        loop.use(findings: facts.purchaseWaits)
-        loop.use(quotaRoom: facts.quotas.byNamespace)
-        loop.use(isPaused: self.isPaused, atMillis: 0)
-        loop.receive(facts.records.owners, atMillis: 0)
-        for record in facts.records.results { loop.receive(record, atMillis: 0) }
-        _ = loop.step(facts.refusals.map(Event.podRefused) + [.observed(cluster)], atMillis: 0)
-        guard let published = loop.published else { preconditionFailure("the control loop published no plan") }
-        if case .refused(let violations) = published.verdict {
-            throw RefusedPlan(plan: published.plan, violations: violations)
-        }
-        guard published.purchaseViolations.isEmpty else {
-            throw RefusedPlan(plan: published.plan, violations: published.purchaseViolations)
-        }
-        // The controller would act on these in its next cycle.
-        if let findings = loop.newFindings, facts.passesLeft > 0 {
-            var facts: LoopFacts = facts
-            (facts.purchaseWaits, facts.passesLeft) = (findings, facts.passesLeft - 1)
-            return try self.oneTick(snapshot, pools, claims, settings, facts)
-        }
-        // The controller would reserve no nodes in its next cycle for the pods that it buys nodes for.
-        var changes = SnapshotChanges()
-        changes.pods = snapshot.pods.filter { $0.queueStanding != .awaitsNewNode && published.newNodes[$0.key] != nil }
-        let holders = Set(published.plan.queueReservations.flatMap(\.places).map(\.pod))
-        guard changes.pods.contains(where: { holders.contains($0.key) }) else { return published }
-        for index in changes.pods.indices {
-            changes.pods[index].creationSeconds = changes.pods[index].waitingSinceSeconds ?? 0
-            changes.pods[index].queueStanding = .awaitsNewNode
-        }
-        var next = snapshot
-        next.apply(changes)
-        return try self.oneTick(next, pools, claims, settings, facts)
     }
 
     /// Removes the pending pods of other namespaces if only one namespace was requested.

@@ -20,6 +20,8 @@ package struct UsageRun {
     var output = UsageFormat.table
     /// The labels that the series of dcgm-exporter must have.
     package var selector: [String: String] = [:]
+    /// Called with a description at the start of each step.
+    package var progress: @Sendable (String) -> Void = { _ in }
 
     package init(
         prometheus: @escaping (PrometheusSettings?) -> PrometheusSettings?, period: UsagePeriod,
@@ -47,11 +49,13 @@ package struct UsageRun {
             }
             var reader = UsageReader(try prometheus.client())
             reader.selector = self.selector
+            self.progress("asking Prometheus")
             let measured: (devices: [DeviceUsage], hours: Double)
             do throws(PrometheusError) {
                 let (devices, hours) = try await reader.devices(hours: self.period.hours, until: self.period.endSeconds)
                 measured = (devices, devices.isEmpty ? Double(self.period.hours) : hours)
             } catch { return .failed(.unavailable, ["error: \(error.message(from: prometheus.url))"]) }
+            self.progress("matching \(measured.devices.count) GPUs with their pods")
             let objects: [ManifestObject] = measured.devices.isEmpty ? [] : try await self.objects()
             var usage: ClusterUsage = self.usage(measured.devices, hours: measured.hours, objects, settings)
             let counted: CountedCosts?

@@ -20,6 +20,8 @@ package struct DrainRun: Sendable {
     private let change: Change
     private let isDryRun: Bool
     private let atSeconds: Int64
+    /// Called with a description at the start of each step.
+    package var progress: @Sendable (String) -> Void = { _ in }
 
     /// How often the patch of a node is tried while other components change it.
     private static let attemptLimit: Int = 5
@@ -71,7 +73,7 @@ package struct DrainRun: Sendable {
     private func present(from client: KubernetesClient) async throws(KubernetesError) -> CommandResponse {
         var request: PlanRun.Request = PlanRun.Request(atSeconds: self.atSeconds)
         request.drain = ([], NodeDeparture.whenFree)
-        return try await LivePlan(run: PlanRun(request: request)).respond(from: client)
+        return try await LivePlan(run: PlanRun(request: request, progress: self.progress)).respond(from: client)
     }
 
     private func outcome(for nodes: [String], _ client: KubernetesClient) async -> CommandResponse {
@@ -86,7 +88,7 @@ package struct DrainRun: Sendable {
         request.drain = (nodes.map { NodeName($0) }, seconds ?? NodeDeparture.whenFree)
         var response: CommandResponse
         do throws(KubernetesError) {
-            response = try await LivePlan(run: PlanRun(request: request)).respond(from: client)
+            response = try await LivePlan(run: PlanRun(request: request, progress: self.progress)).respond(from: client)
         } catch {
             response = .failed(
                 .unavailable, ["warning: there is no forecast, because the cluster cannot be read: \(error)"])

@@ -35,6 +35,15 @@ package final class ProgressLine: Sendable {
         self.timer.withLock { $0 = task }
     }
 
+    /// Runs work that names its steps, and ends the progress before the caller prints the result.
+    package static func showing<Result>(
+        _ work: (@escaping @Sendable (String) -> Void) async -> Result
+    ) async -> Result {
+        let line: ProgressLine = ProgressLine()
+        defer { line.finish() }
+        return await work { line.show($0) }
+    }
+
     package func show(_ step: String) {
         self.pace.withLock { $0?.step = step }
         // The timer fires late while calculations occupy all threads.

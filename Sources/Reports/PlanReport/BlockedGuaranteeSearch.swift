@@ -54,7 +54,7 @@ struct BlockedGuaranteeSearch {
         let (pods, hierarchy) = (snapshot.pods, GroupHierarchy(snapshot.groups))
         var counts: [ControllerKey: Int] = [:]
         for pod in placed where pods[pod].jobRetries != nil { counts[pods[pod].controller, default: 0] += 1 }
-        return TakeBackRule(.now, budgets: snapshot.budgets, podCountByJob: counts).firmPods(
+        return TakeBackRule(.now, budgets: BudgetIndex(snapshot.budgets), podCountByJob: counts).firmPods(
             placed, in: pods, gang: { pods[$0].group.map(hierarchy.gang(of:)) }, group: snapshot.group)
     }
 

@@ -1,8 +1,11 @@
 import ClusterImport
 import ClusterReading
 package import CommandIO
+import ControlLoop
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
+import SchedulingModel
 
 /// Runs `berth snapshot`: prints what the controller decides from, as one file for `berth plan -f`.
 ///
@@ -12,6 +15,9 @@ package struct SnapshotRun {
     private let configurationFile: String?
     private let version: String
     private let atSeconds: Int64
+
+    /// Called with a description at the start of each step.
+    package var progress: @Sendable (String) -> Void = { _ in }
 
     package init(namespace: String, configurationFile: String?, version: String, atSeconds: Int64) {
         (self.namespace, self.configurationFile) = (namespace, configurationFile)
@@ -33,10 +39,11 @@ package struct SnapshotRun {
         let written = InputFile(name: file?.name ?? "berth.yaml", bytes: bytes)
         guard let settings = PlanRun.settings(written, findings: &findings) else { return PlanRun.refused(findings) }
         let reader = ClusterReader(client)
-        let contents = try await reader.contents(readsClaims: settings.buysNodes) { _ in }
+        let contents = try await reader.contents(readsClaims: settings.buysNodes, progress: self.progress)
         var objects = contents.objects + (await reader.records(for: settings))
         if settings.findsPools { objects += await PoolSources(client).objects() }
 
+        self.progress("writing \(objects.count) objects")
         var versions: JSONTree = ["command": .string(self.version)]
         versions["controllerImage"] = (installation?.image).map(JSONTree.string)
         let head = SavedSnapshot(atSeconds: self.atSeconds, configuration: Self.configuration(in: bytes))
@@ -50,14 +57,26 @@ package struct SnapshotRun {
                 "warning: the namespace \(self.namespace) has no Deployment berth, so the default settings are saved; "
                 + "use --namespace or --config\n"
         }
-        let run = PlanRun(request: PlanRun.Request(output: .name, atSeconds: self.atSeconds))
-        let live = run.respond(to: objects, [], settings, listed: contents.listed)
-        if run.respond(to: [InputFile(name: "snapshot", bytes: Array(text.utf8))]).standardOutput != live.standardOutput
-        {
+        self.progress("comparing the snapshot with the cluster")
+        let saved: [ManifestObject] = ManifestReader.read(Array(text.utf8), file: "snapshot").objects
+        if Inputs(saved, settings, listed: contents.listed) != Inputs(objects, settings, listed: contents.listed) {
             response.standardError +=
-                "warning: the plan of this file differs from that of the cluster; say so in your report\n"
+                "warning: the plan of this file may differ from that of the cluster; say so in your report\n"
         }
         return response
+    }
+
+    /// What a plan takes from the objects. Redaction must not change it.
+    private struct Inputs: Equatable {
+        let snapshot: ClusterSnapshot
+        let claims: [LaunchClaim]
+        let pools: [PoolSettings]
+
+        init(_ objects: [ManifestObject], _ settings: BerthConfiguration, listed: Set<String>?) {
+            self.snapshot = ClusterImporter(configuration: settings).importCluster(objects, listed: listed).snapshot
+            self.claims = objects.compactMap(LaunchClaimObject.claim)
+            self.pools = settings.findsPools ? FoundPool.all(in: objects, settings).map(\.settings) : []
+        }
     }
 
     /// The settings without those for Prometheus, which name its address and user.
