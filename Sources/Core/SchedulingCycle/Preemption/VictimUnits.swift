@@ -1,5 +1,4 @@
 import PlacementSolver
-import Primitives
 import SchedulingModel
 
 /// All possible victims: single pods, whole gangs, and members above a gang's minimum. The members with the last ranks
