@@ -84,7 +84,7 @@ extension Auditor {
                 world.store.pods[key].map {
                     $0.state.priority > pod.state.priority && $0.state.labels["team"] == pod.state.labels["team"]
                 } ?? false
-            if !isOutranked, world.now - (self.warnedMillis[pod.uid] ?? world.now) < Self.warningMillis {
+            if !isOutranked, !self.hasHadWarning(pod, world) {
                 self.checkService(of: pod, reason, world)
             }
             // `guaranteeFault` judges a mark that came after the start.
@@ -96,9 +96,18 @@ extension Auditor {
         }
     }
 
+    /// Whether the pod's hour is over. A jump of a replica's clock stands for time that has passed.
+    private func hasHadWarning(_ pod: ObservedPod, _ world: ChaosWorld) -> Bool {
+        guard let start = self.warnedMillis[pod.uid] else { return false }
+        let skipped: [Int64] = world.replicas.map { replica in
+            replica.clockJumps.filter { $0.atSeconds >= start / 1000 }.reduce(0) { $0 + max(0, $1.seconds) }
+        }
+        return world.now - start + 1000 * (skipped.max() ?? 0) >= Self.warningMillis
+    }
+
     /// Reports a budget that is passed for another cause than a take-back, or without the hour's warning.
     mutating func checkDeletion(of pod: ObservedPod, _ reason: EvictionReason, _ world: ChaosWorld) {
-        let isWarned: Bool = world.now - (self.warnedMillis[pod.uid] ?? world.now) >= Self.warningMillis
+        let isWarned: Bool = self.hasHadWarning(pod, world)
         if case .aboveGuarantee = reason, isWarned, pod.state.stopCost.startTerms == .stoppable { return }
         self.report("the disruption budget of \(pod.state.key) is passed as \(reason) at \(world.now)")
     }
