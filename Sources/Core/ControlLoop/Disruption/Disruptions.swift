@@ -170,15 +170,19 @@ struct Disruptions: Sendable {
 
     /// Notes that the pod was evicted, or has ended in another way.
     ///
-    /// - Parameter gang: Nil if the pod has none, or has succeeded.
-    mutating func podLeft(_ key: PodKey, from gang: PodGroupKey?) {
+    /// - Parameters:
+    ///   - gang: Nil if the pod has none, or has succeeded.
+    ///   - mayObeyNotice: False for work without checkpoints. If it leaves during a notice, that has another cause.
+    mutating func podLeft(_ key: PodKey, from gang: PodGroupKey?, mayObeyNotice: Bool = true) {
         for number in self.entries.filter({ $1.waves.contains { $0.checks[key] != nil } }).keys {
             for index in self.entries[number]?.waves.indices ?? 0..<0 {
                 self.entries[number]?.waves[index].checks[key] = nil
             }
         }
         guard let number = self.numberByPod[key] else { return }
-        if let gang, self.wave(of: key)?.hasBegun == true { self.entries[number]?.struck.insert(gang) }
+        if let gang, let wave = self.wave(of: key), wave.isCalled || wave.hasBegun && mayObeyNotice {
+            self.entries[number]?.struck.insert(gang)
+        }
         self.remove([key], from: number)
     }
 

@@ -142,7 +142,9 @@ extension ControlLoop {
 
     private mutating func noteStop(of pod: ObservedPod) {
         let hasSucceeded: Bool = self.holds.succeeded.contains(pod.state.key)
-        self.disruptions.podLeft(pod.state.key, from: hasSucceeded ? nil : self.gangs.gang(of: pod.state))
+        self.disruptions.podLeft(
+            pod.state.key, from: hasSucceeded ? nil : self.gangs.gang(of: pod.state),
+            mayObeyNotice: pod.state.stopCost.kind == .resumes)
         if pod.state.node != nil { self.holds.noteStop(of: pod.state, in: self.gangs.gang(of: pod.state), self.now) }
         self.extenderBookings.noteStop(of: pod.state, self.gangs)
         self.history.noteStop(of: pod, hasSucceeded: hasSucceeded, self.view)
