@@ -7,6 +7,7 @@ import SchedulingCycle
 import SchedulingModel
 
 /// Runs the controller's loop as a leader, without performing its actions, until its next cycle would decide the same.
+/// It gives up on that after `Progress.passesLeft` cycles.
 struct DryRun {
     /// How much a plan finds out beside its decisions.
     enum Depth: Equatable {

@@ -48,7 +48,7 @@ extension ControlLoop {
         self.carryOut(outcome, now)
         self.outbox.record(self.records(ofActionsFrom: asked, now))
         self.lastPlacement = (self.cycleCount, now, outcome)
-        for pod in arrivals where self.placer.hasNoPlace(for: pod) { self.analyses.hasArrivals = true }
+        if arrivals.contains(where: self.placer.hasNoPlace) { self.analyses.hasArrivals = true }
     }
 
     /// Both halves at once, with one plan of the whole cluster.

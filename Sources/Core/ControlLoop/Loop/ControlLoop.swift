@@ -167,7 +167,7 @@ public struct ControlLoop: Sendable {
         self.publishReceivedAnalysis(now)
         self.releaseNominated(now)
         self.scheduleCycle(now)
-        let mayCycle: Bool = self.cyclePauseEnd <= now || events.contains(where: \.isNews)
+        let mayCycle: Bool = self.cyclePauseEnd <= now || events.contains(where: \.isFromOutside)
         if let due = self.cycleDueMillis, due <= now, mayCycle, !self.awaitsVictimClaims(now) {
             self.cycleDueMillis = nil
             self.cycleMillis = now
@@ -354,7 +354,7 @@ public struct ControlLoop: Sendable {
 
 extension Event {
     /// Whether the event comes from outside, and does not only follow from the loop's own actions or from the time.
-    fileprivate var isNews: Bool {
+    fileprivate var isFromOutside: Bool {
         switch self {
         case .tick, .finished, .poolFinished: false
         default: true

@@ -97,7 +97,7 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     /// Whether a cycle only places and preempts, and leaves the slow work to the caller's other threads
     /// (`ControlLoop+Background.swift`). If not, each cycle does all the work before `step` returns.
     package var worksInBackground = false
-    /// An analysis explains all waiting pods while these times the nodes are no more. See `Explanations`.
+    /// The most pairs of a waiting pod and a node for which an analysis explains every pod. See `Explanations`.
     package var explainedPairLimit: Int = 100_000
     /// Whether a survey looks for nodes to empty or to replace by cheaper ones.
     package var searchesSavings: Bool = true

@@ -42,7 +42,7 @@ final class VictimUnits {
 
     /// Leaves out the price of the stop itself, which `VictimBounds` adds, and what depends on other nodes.
     var isLowerBound = false
-    /// Of the present search.
+    /// The terms of the search that is running. Changing them switches to the units that are known for the new terms.
     var terms: Terms = Terms() {
         didSet {
             guard self.terms != oldValue else { return }

@@ -12,7 +12,7 @@ package struct Analysis: Sendable {
     /// Set only by a background analysis with detail `.reasons` and an accepted plan.
     var waitingWork: WaitingWork = WaitingWork()
     /// Nil if the analysis has explained all pods itself.
-    var reasons: Explanations.Handover?
+    var carryover: Explanations.Carryover?
     let time: Instant
     let snapshot: ClusterSnapshot
     let outcome: PlanOutcome
@@ -91,7 +91,7 @@ package struct AnalysisRequest: Sendable {
         let isNews: Bool = self.isNews || changes?.isEmpty != true
         var analysis = loop.analysis(of: outcome, snapshot, isNews: isNews, self.time)
         if configuration.diagnosedPods != nil {
-            analysis.reasons = Explanations.Handover(
+            analysis.carryover = Explanations.Carryover(
                 reasons: KnownReasons(in: outcome.plan, of: snapshot),
                 renewal: isNews ? renewal : nil)
         }

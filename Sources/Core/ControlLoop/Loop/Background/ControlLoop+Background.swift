@@ -103,7 +103,7 @@ extension ControlLoop {
         let asked = self.outbox.podActions.count
         self.cycleCount += 1
         self.publish(analysis, now)
-        self.explanations.note(analysis.reasons)
+        self.explanations.note(analysis.carryover)
         self.outbox.record(self.records(ofActionsFrom: asked, digest: analysis.snapshotDigest, now))
         // The placer tries a refused workload again only if a quick count gives hope. The plan of the whole cluster
         // finds the rest, such as victims for a workload that has waited.

@@ -8,7 +8,7 @@ import SchedulingModel
 /// renews those. It decides nothing, so it may run beside anything.
 struct Explanations: Sendable {
     /// What an analysis leaves to this type.
-    struct Handover: Sendable {
+    struct Carryover: Sendable {
         /// Those of its plan.
         let reasons: KnownReasons
         /// Nil if the repeated reasons are as good as they were.
@@ -45,15 +45,15 @@ struct Explanations: Sendable {
         configuration.fixStepLimit /= 20
     }
 
-    /// - Parameter handover: Nil if the analysis has explained all pods itself.
-    mutating func note(_ handover: Handover?) {
-        guard let handover else { return (self.known, self.request) = (KnownReasons(), nil) }
-        var reasons: KnownReasons = handover.reasons
+    /// - Parameter carryover: Nil if the analysis has explained all pods itself.
+    mutating func note(_ carryover: Carryover?) {
+        guard let carryover else { return (self.known, self.request) = (KnownReasons(), nil) }
+        var reasons: KnownReasons = carryover.reasons
         // A pass may have ended while the analysis ran.
-        for (pod, found) in handover.reasons.byPod {
+        for (pod, found) in carryover.reasons.byPod {
             if let known = self.known.byPod[pod], known.demand == found.demand { reasons.byPod[pod] = known }
         }
-        (self.known, self.request) = (reasons, handover.renewal ?? self.request)
+        (self.known, self.request) = (reasons, carryover.renewal ?? self.request)
     }
 
     mutating func takeRequest() -> ExplanationRequest? { self.request.take() }
