@@ -43,6 +43,21 @@ struct GangCounterTests {
         }
     }
 
+    @Test("a node with a NUMA policy counts only with the members that it would admit", arguments: 1...6)
+    func numa(members: Int) {
+        var aligned = NodeState.gpu("aligned", count: 6)
+        aligned.numa = NUMALayout(
+            .singleNUMANode, alignsWholePods: true,
+            devices: [.init(.nvidiaGPU, capacity: [3, 3], allocatable: [3, 3], available: [3, 3])])
+        var state = SolverState(
+            ClusterSnapshot(
+                nodes: [aligned, .gpu("plain", count: 4)],
+                pods: (0..<members).map { .gpu("g-\($0)", count: 2, group: "g") },
+                groups: [PodGroup(key: Self.gang, minMember: members)]))
+        let fits = GangCounter.fits(0, GangQuery(), &state)
+        #expect(fits == (members <= 4))
+    }
+
     @Test("a gang that is elastic, or has unequal members, is not counted", arguments: [(1, 4), (2, 2)])
     func needsSearch(minimum: Int, gpus: Int) {
         let pods: [PodState] = [.gpu("a", count: 4, group: "g"), .gpu("b", count: gpus, group: "g")]

@@ -18,19 +18,30 @@ package struct GangCounter {
     ///
     /// - Complexity: O(*m* + *n*) for *m* members and *n* nodes.
     package init?(_ top: Int, _ query: GangQuery = GangQuery(), _ state: inout SolverState) {
+        self.init(top, query, triesNodes: false, &state)
+    }
+
+    /// Whether the gang fits; nil if only a search can tell. It also answers for members that must be tried on each node,
+    /// such as those that may share a card.
+    package static func fits(_ top: Int, _ query: GangQuery, _ state: inout SolverState) -> Bool? {
+        GangCounter(top, query, triesNodes: true, &state)?.fits
+    }
+
+    /// - Parameter triesNodes: If set, `recount` must not be called.
+    private init?(_ top: Int, _ query: GangQuery, triesNodes: Bool, _ state: inout SolverState) {
         guard query.minMember == nil, let segments = Self.segments(of: top, in: state.groups),
             case let pods = state.groups.pods(below: top), pods.allSatisfy({ state.isPlaceable($0) }),
             let leaf = CountableLeaf(run: pods, &state), pods.allSatisfy({ state.shape(of: $0) == leaf.shape }),
-            state.classes.shapes[leaf.shape].isCountable,
+            triesNodes || state.classes.shapes[leaf.shape].isCountable,
             // A shared MIG device may have a free slot, but no free memory.
-            state.snapshot.pods[pods[0]].deviceRequests.allSatisfy({ $0.kind == .whole })
+            !state.snapshot.pods[pods[0]].deviceRequests.contains(where: \.kind.isMIG)
         else { return nil }
         var nodes: NodeBitset = state.classes.shapes[leaf.shape].allowedNodes
         if let allowed = query.nodes { nodes.formIntersection(allowed) }
         self.rule = state.classes.rules[leaf.shape]
         self.segmentSize = pods.count / segments.count
         self.cells = GangSearch(query: query, top: top).requiredCells(segments[0], in: nodes, &state)
-        self.capacityByNode = leaf.countedCapacity(in: nodes, state)
+        self.capacityByNode = leaf.capacity(in: nodes, &state)
         self.capacityByCell = self.cells.sums(of: self.capacityByNode)
         self.missingSegmentCount = segments.count
         for capacity in self.capacityByCell { self.missingSegmentCount -= capacity / self.segmentSize }

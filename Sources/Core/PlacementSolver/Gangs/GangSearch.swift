@@ -172,7 +172,7 @@ extension SolverState {
         var search = GangSearch(query: query, top: top)
         if let shortage = search.memberShortage(top, self) { return shortage }
         guard !pending.isEmpty else { return .satisfied(placed: []) }
-        if !self.groups.childrenByGroup[top].isEmpty, GangCounter(top, query, &self)?.fits == false { return .noRoom }
+        if !self.groups.childrenByGroup[top].isEmpty, GangCounter.fits(top, query, &self) == false { return .noRoom }
         for mode in search.isElastic(top, self) ? [GangSearch.Mode.all, .atLeastMinimum] : [.all] {
             search.mode = mode
             let start = self.checkpoint
