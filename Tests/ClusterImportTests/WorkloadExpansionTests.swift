@@ -256,7 +256,7 @@ struct WorkloadExpansionTests {
         #expect(world.pods.isEmpty)
         #expect(world.findings.count == 1)
         #expect(world.findings.first?.severity == .error)
-        #expect(world.findings.first?.expected == "at most 200000 pods of one object")
+        #expect(world.findings.first?.expected == "at most 50000 pods of one object")
     }
 
     @Test("a negative number is refused by field, and the other objects are expanded")

@@ -19,8 +19,8 @@ final class WorkloadExpansion {
         init(_ workload: WorkloadObject, at key: ObjectKey) { (self.workload, self.key) = (workload, key) }
     }
 
-    /// A workload with more pods is left out: it is probably a mistake, and the pods would take too much memory.
-    static let maximumPodsPerObject = 200_000
+    /// A workload with more pods is left out: it is probably a mistake, and a plan with its pods would take minutes.
+    static let maximumPodsPerObject = 50_000
 
     private let namespace: String
     private let objects: ObjectDirectory
