@@ -114,8 +114,7 @@ extension CapacityPlanner {
         let served = first.filter { !trial.isPending($0) }
         guard served.count < first.count else { return whole.lowerBound }
         // The lower bound counts only the pods that got nodes.
-        var ignored = UnservedReasons()
-        return self.choice(for: served, in: trial.original, before, &ignored).lowerBound
+        return self.provesBound ? self.lowerBound(for: served, in: trial.original, before) : 0
     }
 
     /// The maximum number of searches for each pool priority. The planner knows rules that `CoverSearch` does not, so

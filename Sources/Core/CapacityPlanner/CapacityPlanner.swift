@@ -18,6 +18,8 @@ public struct CapacityPlanner: Sendable {
     package var seenByAutoscaler: Set<PodKey> = []
     /// By pool: the price of the machines that are not expected to end, in millionths of a dollar per hour.
     package var stayingPerHourMicroUSD: [String: Int64] = [:]
+    /// False if no report shows the plan. Its lower bound then takes no search of its own, and may be lower.
+    package var provesBound: Bool = true
     /// The prices of the nodes that are given up once they are empty, in millionths of a dollar per hour.
     package var nodePrices: [NodeName: Int64] = [:]
 
@@ -117,7 +119,7 @@ public struct CapacityPlanner: Sendable {
             }
         }
         trial.attributeNodes(to: demand.gangs)
-        if !demand.gangs.isEmpty {
+        if self.provesBound, !demand.gangs.isEmpty {
             bound = max(bound, self.lowerBound(demand, plan, start, trial))
         }
         var purchases: PurchasePlan = trial.purchasePlan(
@@ -161,9 +163,14 @@ public struct CapacityPlanner: Sendable {
             trial.original, leaving: plan, available: available, interruptions: self.interruptions)
         let gangs = demand.gangs.map { gang in bound.mustBeBoughtFor(gang.pods.filter { !trial.isPending($0) }) }
         let singles = demand.singles.filter { !trial.isPending($0) }
-        var ignored = UnservedReasons()
-        let together = self.choice(for: gangs.flatMap(\.self) + singles, in: trial.original, available, &ignored)
-        return max(together.lowerBound, gangs.map(bound.ofEquals).max() ?? 0)
+        let together: Double = self.lowerBound(for: gangs.flatMap(\.self) + singles, in: trial.original, available)
+        return max(together, gangs.map(bound.ofEquals).max() ?? 0)
+    }
+
+    /// The `lowerBound` of a `choice` for these pods.
+    func lowerBound(for pods: [Int], in snapshot: ClusterSnapshot, _ available: AvailableOfferings) -> Double {
+        var ignored: UnservedReasons = UnservedReasons()
+        return self.cover(of: pods, in: snapshot, available, &ignored)?.search.run().lowerBound ?? 0
     }
 
     /// The launches that `plan` would choose for single pods, before the planner places anything on them. For
@@ -196,18 +203,10 @@ public struct CapacityPlanner: Sendable {
         for pods: [Int], in snapshot: ClusterSnapshot, _ available: AvailableOfferings,
         _ refusals: inout UnservedReasons
     ) -> Choice {
-        // TPU slices are left out: they are bought whole, for gangs only.
-        let open = available.openOfferings.filter { available.offerings[$0].template.slice == nil }
-        let shapes = self.runnable(DemandShape.shapes(of: pods, in: snapshot), available, open, &refusals)
-        guard !shapes.isEmpty else { return Choice() }
-        // A free offering counts as a millionth of a dollar, so that fewer nodes are preferred.
-        let costs = open.map {
-            max(1, self.interruptions.expectedCostPerHour(available.offerings[$0], count: 1, together: false))
+        guard let (search, shapes, open) = self.cover(of: pods, in: snapshot, available, &refusals) else {
+            return Choice()
         }
-        let problem = CoverProblem(
-            shapes: shapes, offerings: open.map { available.offerings[$0] }, costs: costs,
-            pools: (open.map { available.poolByOffering[$0] }, available.headroom))
-        let cover = CoverSearch(problem: problem).runWithinLimits()
+        let cover = search.runWithinLimits()
         for (position, count) in cover.left.enumerated() where count > 0 {
             refusals.note(shapes[position].pods, .offeringsExhausted)
         }
@@ -223,6 +222,25 @@ public struct CapacityPlanner: Sendable {
         }
         if available.trim(&counts) { refusals.note(shapes.flatMap(\.pods), .offeringsExhausted) }
         return Choice(launches: available.launches(counts), nodes: nodes, lowerBound: cover.lowerBound)
+    }
+
+    /// The search for these pods, with its shapes and offerings. Nil if no open offering runs any of them.
+    private func cover(
+        of pods: [Int], in snapshot: ClusterSnapshot, _ available: AvailableOfferings,
+        _ refusals: inout UnservedReasons
+    ) -> (search: CoverSearch, shapes: [DemandShape], open: [Int])? {
+        // TPU slices are left out: they are bought whole, for gangs only.
+        let open = available.openOfferings.filter { available.offerings[$0].template.slice == nil }
+        let shapes = self.runnable(DemandShape.shapes(of: pods, in: snapshot), available, open, &refusals)
+        guard !shapes.isEmpty else { return nil }
+        // A free offering counts as a millionth of a dollar, so that fewer nodes are preferred.
+        let costs = open.map {
+            max(1, self.interruptions.expectedCostPerHour(available.offerings[$0], count: 1, together: false))
+        }
+        let problem = CoverProblem(
+            shapes: shapes, offerings: open.map { available.offerings[$0] }, costs: costs,
+            pools: (open.map { available.poolByOffering[$0] }, available.headroom))
+        return (CoverSearch(problem: problem), shapes, open)
     }
 
     /// The pod shapes that fit on at least one available offering. For the other shapes, records why no node is bought.

@@ -34,12 +34,13 @@ struct DomainChoice {
     private(set) var podsByLot: [Lot: [Int]] = [:]
     private(set) var requiredLots: Set<Lot> = []
     private var counts: [PodAffinityTerm: [String: Int]] = [:]
+    private var placedPods: PodsByLabel<Int> = PodsByLabel()
 
     init(followsPreferences: Bool) { self.followsPreferences = followsPreferences }
 
     /// - Parameters:
     ///   - offerings: Those that run the shape, cheapest first.
-    ///   - snapshot: Has the pods that are placed.
+    ///   - snapshot: Has the pods that are placed. It is the same in each call.
     mutating func add(
         _ shape: DemandShape, among offerings: [Int], _ available: AvailableOfferings, in snapshot: ClusterSnapshot
     ) {
@@ -50,7 +51,10 @@ struct DomainChoice {
         let placeCount = Set(domains.map(\.values)).count
         guard placeCount > 1 || Set(domains.map(\.affinityWeight)).count > 1 || !hostRules.isEmpty else { return }
         for rule in rules where self.counts[rule.term] == nil {
-            self.counts[rule.term] = rule.countsByDomain(in: snapshot)
+            let candidates: Set<Int>? = self.placedPods.candidates(for: rule.term) {
+                zip(0..., snapshot.pods).filter { $1.node != nil }
+            }
+            self.counts[rule.term] = rule.countsByDomain(in: snapshot, among: candidates)
         }
         let counting = Dictionary(rules.indices.filter { rules[$0].counts(shape.pod) }.map { (rules[$0].term, $0) }) {
             $1

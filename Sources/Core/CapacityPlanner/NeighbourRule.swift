@@ -40,9 +40,9 @@ struct NeighbourRule: Hashable {
 
     /// The number of counted pods in each domain that has any.
     ///
-    /// - Complexity: Linear in the pods.
-    func countsByDomain(in snapshot: ClusterSnapshot) -> [String: Int] {
-        snapshot.pods.reduce(into: [:]) { counts, pod in
+    /// - Parameter candidates: Positions of pods, which include all that the rule counts. Nil for all.
+    func countsByDomain(in snapshot: ClusterSnapshot, among candidates: Set<Int>? = nil) -> [String: Int] {
+        (candidates?.map { snapshot.pods[$0] } ?? snapshot.pods).reduce(into: [:]) { counts, pod in
             guard self.counts(pod), let node = pod.node.flatMap(snapshot.nodeIndex),
                 let domain = self.domain(of: snapshot.nodes[node])
             else { return }

@@ -320,20 +320,14 @@ public struct ReplacementPlanner: Sendable {
         trial.move(moving)
         trial.remove(Set(workload.bought.map(\.node.name)))
         // The other nodes stay in the trial, because their pods may attract or repel.
-        trial.nodes =
-            new
-            + trial.nodes.filter { !added.contains($0.name) }.map { state in
-                var node = state
-                if workload.staying[node.name] == nil, !workload.anchorNodes.contains(node.name) {
-                    node.allocatable[.pods] = 0
-                }
-                return node
-            }
+        let open: Set<NodeName> = added.union(workload.staying.keys).union(workload.anchorNodes)
+        trial.nodes = new + trial.nodes.filter { !added.contains($0.name) }
+        trial.keep(workload.pods, on: open)
         for (index, pod) in trial.pods.enumerated() where !workload.anchorNodes.isEmpty {
             if moving.contains(pod.key), !pod.isAnchor { trial.pods[index].nominatedNode = new.first?.name }
         }
         let starts: [Assignment] = try trial.starts()
-        guard starts.count == moving.count,
+        guard starts.count == moving.count, starts.allSatisfy({ open.contains($0.node) }),
             workload.anchorNodes.isEmpty || starts.contains(where: { added.contains($0.node) }),
             present.snapshot.keepsPreferences(after: starts, in: trial.snapshot)
         else { return nil }

@@ -99,7 +99,7 @@ struct Purchasing: Sendable {
 
     static func planner(for pending: [PendingPod], _ view: ClusterView) -> CapacityPlanner {
         var planner = CapacityPlanner(interruptions: view.configuration.interruptions)
-        planner.sparesAccelerators = true
+        (planner.sparesAccelerators, planner.provesBound) = (true, view.configuration.planner.provesBound)
         if pending.contains(where: { $0.group != nil }) { planner.nodePrices = view.nodePrices }
         planner.seenByAutoscaler = view.podsSeenByAutoscaler(among: pending)
         if view.templates.pools.contains(where: { !$0.spendLimits.isEmpty }) {

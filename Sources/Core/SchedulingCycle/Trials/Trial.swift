@@ -96,6 +96,25 @@ package struct Trial: Sendable {
         self.pods.removeAll { $0.node.map(names.contains) ?? false }
     }
 
+    /// Closes the other nodes to these pods. Each changed node must be booked again, so those whose devices are in use stay
+    /// as they are.
+    package mutating func keep(_ pods: [PodState], on open: Set<NodeName>) {
+        var used: [NodeName: ResourceAmounts] = [:]
+        for pod in self.pods where pod.usesDevices {
+            if let node = pod.node { used[node, default: ResourceAmounts()].add(pod.requests) }
+        }
+        let demands: Set<ResourceAmounts> = Set(pods.map(\.requests))
+        for (index, node) in self.nodes.enumerated() where !open.contains(node.name) {
+            func isShort(of request: ResourceAmounts.Entry) -> Bool {
+                // A DRA driver may serve a resource that the node does not list.
+                node.allocatable[request.name] > 0
+                    && (used[node.name]?[request.name] ?? 0) > node.allocatable[request.name] - request.amount
+            }
+            guard !demands.allSatisfy({ $0.entries.contains(where: isShort) }) else { continue }
+            self.nodes[index].allocatable[.pods] = 0
+        }
+    }
+
     /// Ends the holds that keep these nodes for a move, and the queue's reservations there, which yield to that move.
     package mutating func openForMove(_ names: Set<NodeName>) {
         self.pods.removeAll { $0.standIn?.cause == .moved && $0.nominatedNode.map(names.contains) == true }
@@ -151,10 +170,14 @@ package struct Trial: Sendable {
             .plan(base.state, memory: base.memory, atSeconds: self.nowSeconds)
     }
 
-    /// A cycle in which no waiting pod starts, and all keep their reservations.
+    /// A cycle in which no waiting pod starts, and all keep their reservations. Of the other waiting pods it has only the
+    /// members of gangs.
     func cycleWithoutStarts() -> PlanningCycle {
-        let waiting: Set<PodKey> = Set(self.pods.lazy.filter { $0.node == nil }.map(\.key))
-        let base: TrialBase = self.base(for: self.snapshot)
+        let singles: [PodKey] = self.pods.lazy.filter { $0.node == nil && $0.group == nil && $0.standIn == nil }.map(
+            \.key)
+        let snapshot: ClusterSnapshot = self.snapshot(withholding: Set(singles))
+        let waiting: Set<PodKey> = Set(snapshot.pods.lazy.filter { $0.node == nil }.map(\.key))
+        let base: TrialBase = self.base(for: snapshot)
         var cycle: PlanningCycle = PlanningCycle(
             deciding: Planner.prepared(base.state), self.configuration(.decisions, withholding: waiting),
             atSeconds: self.nowSeconds)
