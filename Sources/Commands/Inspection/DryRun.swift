@@ -69,20 +69,17 @@ struct DryRun {
         self.foreign = snapshot.foreignPods(among: objects, settings)
     }
 
-    /// Purchases change the next cycle's decisions, so all pods are explained only once those are settled.
+    /// The first purchases change the next cycle's decisions, so the first cycle explains nothing if there are pools.
     func plan(_ progress: inout Progress, _ depth: Depth) throws(RefusedPlan) -> PublishedPlan {
-        if [.reasons, .everything].contains(depth), !self.pools.isEmpty { _ = try self.settle(&progress, .decisions) }
-        return try self.settle(&progress, depth)
-    }
-
-    private func settle(_ progress: inout Progress, _ depth: Depth) throws(RefusedPlan) -> PublishedPlan {
+        var next: Depth = self.pools.isEmpty ? depth : .decisions
         while true {
-            let (published, loop): (PublishedPlan, ControlLoop) = try self.cycle(progress, depth)
+            let (published, loop): (PublishedPlan, ControlLoop) = try self.cycle(progress, next)
+            let isDeepEnough: Bool = exchange(&next, with: depth) == depth
             if let findings = loop.newFindings, progress.passesLeft > 0 {
                 (progress.findings, progress.passesLeft) = (findings, progress.passesLeft - 1)
             } else if let changes = Self.endingReservations(of: published, in: progress.snapshot) {
                 progress.snapshot.apply(changes)
-            } else {
+            } else if isDeepEnough {
                 progress.planner = loop.informedPlanner
                 return published
             }
