@@ -53,11 +53,16 @@ struct EvictionRule {
     /// Whether a victim may have this priority. Except in a take-back, it must be lower than that of every pending pod.
     func outranks(_ priority: Int32) -> Bool { priority < self.lowestPriority || self.isTakeBack }
 
-    /// Whether guarantees allow the eviction of these pods of one workload. A take-back ignores the priority of borrowers.
-    func guaranteesAllow(evicting pods: @autoclosure () -> [PodState]) -> Bool {
-        guard let excess, case let pods = pods() else { return true }
-        return excess.covers(pods)
-            && !pods.contains { $0.priority > self.lowestPriority && $0.isSparedByLowerPriorities }
+    /// Whether guarantees allow the eviction of the unit. A take-back ignores the priority of borrowers.
+    ///
+    /// - Parameter extra: The other members that its eviction ends.
+    func guaranteesAllow(evicting unit: VictimUnit, with extra: [PodState]) -> Bool {
+        guard let excess else { return true }
+        func isSpared(_ pod: PodState) -> Bool { pod.priority > self.lowestPriority && pod.isSparedByLowerPriorities }
+        return excess.covers(extra.isEmpty ? excess.footprint(of: unit) : excess.footprint(of: unit.states + extra))
+            && !(unit.priority > self.lowestPriority && unit.states.contains(where: isSpared))
+            && !extra.contains(where: isSpared)
+            && (unit.kind != .gang || self.mayTakeBack(minimum: unit.states, besides: extra))
     }
 
     /// Whether these pods may go although their budgets forbid it. A team's own budgets always hold.
@@ -67,8 +72,8 @@ struct EvictionRule {
 
     /// Whether a take-back may evict the minimum of an elastic gang. A gang of a higher priority must borrow even without
     /// its extra members, or it would get the same devices again.
-    func mayTakeBack(minimum: [PodState], besides extra: [PodState]) -> Bool {
-        guard var excess, self.isTakeBack, !extra.isEmpty,
+    private func mayTakeBack(minimum: [PodState], besides extra: [PodState]) -> Bool {
+        guard !extra.isEmpty, var excess, self.isTakeBack,
             minimum.contains(where: { $0.priority > self.lowestPriority })
         else { return true }
         return extra.allSatisfy { excess.spend([$0]) } && excess.spend(minimum)

@@ -285,7 +285,7 @@ struct Explainer {
     }
 
     /// Sets the fix for pods that are already explained.
-    mutating func setFix(_ fix: Fix, of pods: [Int]) {
+    mutating func setFix(_ fix: Fix?, of pods: [Int]) {
         for pod in pods {
             guard let answer = self.explanationNumber(of: pod) else { continue }
             var explanation = self.answers[answer]

@@ -80,6 +80,7 @@ struct PlanningCycle {
             self.reservations.endRound()
             if !waiting.isEmpty { queue.requeue(self.worthAnotherTry(waiting)) }
         } while self.placedPods.count > before && !queue.isEmpty
+        self.dropNeedlessEvictions()
         self.reserveForStandIns(downTo: .min)
     }
 

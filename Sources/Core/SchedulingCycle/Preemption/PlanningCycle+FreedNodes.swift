@@ -47,6 +47,22 @@ extension PlanningCycle {
         return waiting + place(&self, others[...])
     }
 
+    /// Reserves a preemptor's nominated nodes again, if it fits there once its victims are gone. It comes here in every
+    /// cycle until then, so this reads no other node.
+    ///
+    /// - Parameter nodes: Those that the unit may use; nil for all.
+    mutating func awaitFreedNodes(of unit: DemandUnit, among nodes: NodeBitset?) -> Bool {
+        guard self.configuration.preempts, unit.isNominated, self.reservations.hasLeavingPods,
+            case let places = self.nominatedPlaces(of: unit), places.count == unit.pods.count,
+            places.allSatisfy({ self.state.node(of: $0.pod) == nil && nodes?.contains($0.node) != false }),
+            self.hasVictims(unit), unit.independentParts(in: self.state).count == 1,
+            case let own = NodeBitset(capacity: self.state.nodeCount, members: places.map(\.node)),
+            !self.isAlreadySatisfied(unit, on: nodes), self.fitsLater(unit, on: own)
+        else { return false }
+        self.preempt([], for: unit, on: own)
+        return true
+    }
+
     /// A new leader and `berth plan` know a preemptor only by the pods that leave its nodes.
     private func hasVictims(_ unit: DemandUnit) -> Bool {
         let pods: [PodState] = self.snapshot.pods

@@ -4,7 +4,7 @@ import SchedulingModel
 /// Compares a preemption with waiting: for a new node, or for pods that are terminating.
 extension PlanningCycle {
     /// A wait that is at most this much longer than a preemption is about as fast.
-    private static let slackSeconds: Int64 = 60
+    static let slackSeconds: Int64 = 60
 
     private static let longestWaitSeconds: Int64 = 900
 

@@ -22,9 +22,8 @@ struct PreemptionRecord {
     var victimGroups: Set<Int> = []
     /// The lazy values take a pass over all budgets or pods, which a plan whose pods all fit does not need.
     lazy var ledger = EvictionLedger(budgets: self.snapshot.budgets)
-    lazy var hasCoveredPods =
-        !self.snapshot.budgets.isEmpty && self.snapshot.pods.contains(where: self.ledger.hasBudget)
     var steps: PreemptionSteps
+    var failures: RecentFailures = RecentFailures()
     /// Single pods for which no victims were found; identical pods share a key. The value is the fix that would help if
     /// disruption budgets allowed its evictions. Entries stay valid for the whole cycle, because free capacity only
     /// shrinks.
@@ -64,6 +63,7 @@ extension PlanningCycle {
         guard self.configuration.preempts,
             self.reservations.hasLeavingPods || unit.priority > Int(self.preemption.lowestPriority ?? .max)
         else { return false }
+        if self.awaitFreedNodes(of: unit, among: nodes) { return true }
         guard case .group = unit.subject else { return self.reserveRoom(for: unit, on: nodes) }
         // Every part is tried, also after one has got its capacity.
         return unit.independentParts(in: self.state).count { self.reserveRoom(for: $0, on: nodes) } > 0
@@ -106,18 +106,18 @@ extension PlanningCycle {
         let search =
             mayEvict && !fits
             ? self.search(for: unit.subject, on: nodes, under: self.sparingGuarantees(rule, unit)) : nil
-        // An earlier cycle's failure says nothing about an equal pod that is new.
-        var wasSkipped: Bool = search != nil
+        var result: PreemptionSearch.Result?
         let found: [VictimUnit]? = search.flatMap { search in
             self.victims(of: unit, on: nodes, for: .preemption) { cycle in
-                wasSkipped = false
-                return cycle.victims(search)
+                result = cycle.result(of: search)
+                return result?.victims
             }
         }
+        // An earlier cycle's failure says nothing about an equal pod that is new.
+        let wasSkipped: Bool = search != nil && result == nil
         guard let victims = fits ? [] : found else {
             let forbidden =
-                isDiagnosed
-                ? search.flatMap { self.forbiddenEvictions($0) } : nil
+                isDiagnosed && result?.metBudget == true ? search.flatMap { self.forbiddenEvictions($0) } : nil
             if let forbidden { self.explainer.setFix(forbidden, of: pods) }
             if case .pod = unit.subject, !wasSkipped { self.preemption.hopeless[key] = .some(forbidden) }
             return false
@@ -142,7 +142,15 @@ extension PlanningCycle {
 
     /// Whether the unit fits once the leaving pods are gone.
     mutating func fitsLater(_ unit: DemandUnit, on nodes: NodeBitset?) -> Bool {
-        self.reservations.looking(at: &self.state) { PreemptionSearch.fits(unit.subject, on: &$0, among: nodes) }
+        let question: RecentFailures.Question? = self.question(.fitsLater, about: unit, on: nodes)
+        let hasFailed: Bool = self.preemption.failures[question] != nil
+        if hasFailed, !StateChecks.areEnabled { return false }
+        let fits: Bool = self.reservations.looking(at: &self.state, for: unit.subject, on: nodes) {
+            PreemptionSearch.fits(unit.subject, on: &$0, among: nodes)
+        }
+        precondition(!(fits && hasFailed), "a remembered failure is outdated")
+        if !fits { self.preemption.failures[question] = PreemptionSearch.Result() }
+        return fits
     }
 
     mutating func search(
@@ -167,7 +175,9 @@ extension PlanningCycle {
     }
 
     /// Nil if no allowed evictions are enough. Among victims that cost about the same, the preemptor's wishes decide.
-    mutating func victims(_ search: PreemptionSearch) -> [VictimUnit]? {
+    mutating func victims(_ search: PreemptionSearch) -> [VictimUnit]? { self.result(of: search).victims }
+
+    mutating func result(of search: PreemptionSearch) -> PreemptionSearch.Result {
         let result: PreemptionSearch.Result = self.reservations.looking(at: &self.state) { state in
             var result: PreemptionSearch.Result = search.run(on: &state)
             result.victims = result.victims.map { search.followingWishes(insteadOf: $0, &state) }
@@ -175,13 +185,13 @@ extension PlanningCycle {
         }
         self.preemption.steps.spend(result.stepCount, on: search.subject)
         if result.limitReached { self.preemptionLimitReached = true }
-        return result.victims
+        return result
     }
 
     /// The evictions that would be enough if no disruption budget forbade them. The pending pod's explanation can then
     /// name the budget instead of recommending new nodes.
     private mutating func forbiddenEvictions(_ search: PreemptionSearch) -> Fix? {
-        guard self.configuration.searchesFixes, self.preemption.hasCoveredPods,
+        guard self.configuration.searchesFixes,
             self.preemption.steps.allowance(for: search.subject) > 0
         else {
             return nil
@@ -216,7 +226,7 @@ extension PlanningCycle {
             NodeHolds.Hold(
                 unit: unit, cause: .preemption, standIn: nil, pods: reserved,
                 nodes: reserved.compactMap(self.state.node(of:)), awaited: evicted, lendsUntilSeconds: nil,
-                disruptions: disruptions))
+                disruptions: disruptions, openNodes: nodes))
         guard !victims.isEmpty else { return }
         self.preemption.hasVictims = true
         let pods = evicted.map { self.snapshot.pods[$0] }

@@ -14,6 +14,8 @@ struct PreemptionSearch {
         var victims: [VictimUnit]?
         var stepCount = 0
         var limitReached = false
+        /// Whether a disruption budget covers a possible victim. If not, the search would end the same without budgets.
+        var metBudget: Bool = false
     }
 
     var subject: DemandUnit.Subject
@@ -60,7 +62,8 @@ struct PreemptionSearch {
         case .pod(let pod): self.lookOnNodes(for: pod, &run, &state)
         case .group(let top): self.lookInDomains(for: top, &run, &state)
         }
-        return Result(victims: run.best?.set, stepCount: run.stepCount, limitReached: run.limitReached)
+        return Result(
+            victims: run.best?.set, stepCount: run.stepCount, limitReached: run.limitReached, metBudget: run.metBudget)
     }
 
     /// - Parameters:
@@ -74,7 +77,7 @@ struct PreemptionSearch {
             if let node { return state.fit(pod, on: node) != nil }
             return state.bestNode(for: pod, in: nodes) != nil
         case .group(let top):
-            if let counter = GangCounter(top, Self.query(on: nodes), &state) { return counter.fits }
+            if let fits = GangCounter.fits(top, Self.query(on: nodes), &state) { return fits }
             let start = state.checkpoint
             defer { state.rollback(to: start) }
             if case .satisfied(let placed) = state.placeGroup(top, Self.question(on: nodes)) { return !placed.isEmpty }

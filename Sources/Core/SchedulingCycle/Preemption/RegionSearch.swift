@@ -26,6 +26,8 @@ struct RegionSearch {
     private var stepLimit: Int
     private(set) var stepCount = 0
     private(set) var limitReached = false
+    /// See `PreemptionSearch.Result`.
+    private(set) var metBudget: Bool = false
     private(set) var best: (set: [VictimUnit], cost: DisruptionCost)?
 
     init(_ search: PreemptionSearch) {
@@ -53,6 +55,7 @@ struct RegionSearch {
     }
 
     mutating func look(in region: Region, _ state: inout SolverState) {
+        self.metBudget = self.metBudget || region.units.contains { $0.hasBudget(in: self.search.ledger) }
         let priorities = Set(region.units.lazy.filter { $0.kind != .shrink }.map(\.priority)).sorted()
         for threshold in [nil] + priorities.map(Optional.some) {
             if let threshold, let bound = self.best?.cost ?? self.search.ceiling, Int(threshold) > bound.highestPriority

@@ -17,22 +17,32 @@ struct VictimAllowance {
 
     /// Counts the unit, unless it may not be evicted beside the earlier ones.
     mutating func take(_ unit: VictimUnit) -> Bool {
-        if self.excess == nil, self.ledger.budgets.isEmpty { return true }
-        let (pods, goesWhole): ([PodState], Bool) = (unit.states, self.gangs.contains(unit.group))
-        guard self.rule.isTakeBack else {
+        let goesWhole: Bool = unit.group >= 0 && self.gangs.contains(unit.group)
+        return self.rule.isTakeBack
+            ? self.takeBack(unit, of: goesWhole ? unit.group : nil)
             // A gang is one victim, so it is counted at once.
-            guard self.ledger.budgetsAllow(pods),
-                goesWhole && unit.kind == .shrink || self.excess?.spend(self.victims.pods(goingWith: unit)) != false
-            else { return false }
-            if pods.contains(where: self.ledger.hasBudget) { self.ledger.spend(pods) }
-            return true
+            : self.preempt(unit, isCounted: goesWhole && unit.kind == .shrink)
+    }
+
+    private mutating func preempt(_ unit: VictimUnit, isCounted: Bool) -> Bool {
+        let hasBudget: Bool = unit.hasBudget(in: self.ledger)
+        guard !hasBudget || self.ledger.budgetsAllow(unit.states) else { return false }
+        if !isCounted, let footprint = self.excess.map({ self.victims.footprint(goingWith: unit, in: $0) }),
+            self.excess?.spend(footprint) == false
+        {
+            return false
         }
+        if hasBudget { self.ledger.spend(unit.states) }
+        return true
+    }
+
+    private mutating func takeBack(_ unit: VictimUnit, of gang: Int?) -> Bool {
         // Once an owner has lost its excess, that refuses most of its units, and it is the quicker check.
-        let gang: Int? = goesWhole ? unit.group : nil
-        guard self.excess?.allows(pods, of: gang) != false,
-            self.ledger.obstacle(to: pods, for: .guarantee, passingBudgets: self.rule.passesBudgets(of: pods)) == nil,
-            self.excess?.spend(pods, of: gang) != false
+        guard let footprint = self.excess?.footprint(of: unit), self.excess?.allows(footprint, of: gang) == true,
+            case let pods = unit.states,
+            self.ledger.obstacle(to: pods, for: .guarantee, passingBudgets: self.rule.passesBudgets(of: pods)) == nil
         else { return false }
+        self.excess?.spend(footprint, of: gang)
         self.ledger.keepRetriesForCrash(of: pods)
         self.ledger.spend(pods)
         return true

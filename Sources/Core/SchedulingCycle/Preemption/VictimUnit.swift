@@ -16,6 +16,9 @@ final class VictimUnit {
     let cost: DisruptionCost
     /// Whether the unit is a whole gang whose Jobs are suspended.
     let isSuspended: Bool
+    /// See `ExcessLedger.footprint(of:)`.
+    var footprint: ExcessLedger.Footprint?
+    private var isCovered: Bool?
 
     init(
         _ kind: Disruption.Kind, group: Int, pods: [Int], states: [PodState], cost: DisruptionCost,
@@ -25,6 +28,14 @@ final class VictimUnit {
         (self.cost, self.isSuspended) = (cost, isSuspended)
         self.priority = states.reduce(.min) { max($0, $1.priority) }
         self.protectingPriority = self.priority
+    }
+
+    /// Whether a disruption budget covers one of the pods. All ledgers of a plan have the same budgets, or none.
+    func hasBudget(in ledger: EvictionLedger) -> Bool {
+        guard !ledger.budgets.isEmpty else { return false }
+        let isCovered: Bool = self.isCovered ?? self.states.contains(where: ledger.hasBudget)
+        self.isCovered = isCovered
+        return isCovered
     }
 }
 

@@ -84,14 +84,10 @@ final class VictimUnits {
 
     /// The units with a pod on the node that the rule may still evict, cheapest first.
     func units(on node: Int, under rule: EvictionRule, _ state: SolverState) -> [VictimUnit] {
-        let isTakeBack: Bool = rule.isTakeBack
-        return self.allUnits(on: node, state).filter { unit in
+        self.allUnits(on: node, state).filter { unit in
             rule.outranks(unit.protectingPriority)
+                && rule.guaranteesAllow(evicting: unit, with: self.pods(of: self.extraMembers(of: unit)))
                 && !(unit.group >= 0 ? self.goneGroups.contains(unit.group) : self.gonePods.contains(unit.pods[0]))
-                && rule.guaranteesAllow(evicting: self.pods(goingWith: unit))
-                && (!isTakeBack || unit.kind != .gang
-                    || rule.mayTakeBack(
-                        minimum: unit.states, besides: self.pods(of: self.extraMembers(of: unit))))
         }
     }
 
@@ -112,10 +108,10 @@ final class VictimUnits {
         return self.sorted(Array(shrinks.values))
     }
 
-    /// The unit's pods, and the other members that its eviction ends.
-    func pods(goingWith unit: VictimUnit) -> [PodState] {
+    /// That of the unit's pods, and of the other members that its eviction ends.
+    func footprint(goingWith unit: VictimUnit, in excess: ExcessLedger) -> ExcessLedger.Footprint {
         let extra: [VictimUnit] = self.extraMembers(of: unit)
-        return extra.isEmpty ? unit.states : self.pods(of: [unit] + extra)
+        return extra.isEmpty ? excess.footprint(of: unit) : excess.footprint(of: self.pods(of: [unit] + extra))
     }
 
     /// Cheapest first. Ties are ordered by the key of the first pod.

@@ -41,6 +41,8 @@ struct NodeHolds {
         /// See `Reservation.lendsUntilSeconds`.
         let lendsUntilSeconds: Int64?
         var disruptions: [Disruption] = []
+        /// The nodes that a preemptor could have used; nil for all.
+        var openNodes: NodeBitset?
         var borrowers: [Int] = []
         /// Whether an earlier reservation may still move to these nodes.
         var mayBeDisplaced = false

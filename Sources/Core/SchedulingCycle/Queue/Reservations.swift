@@ -44,6 +44,30 @@ struct Reservations {
         }
     }
 
+    /// Like `looking`, for a `body` that only places this workload on these nodes.
+    func looking<Result>(
+        at state: inout SolverState, for subject: DemandUnit.Subject, on nodes: NodeBitset?,
+        _ body: (inout SolverState) -> Result
+    ) -> Result {
+        self.trying(on: &state) { state in
+            for pod in self.leavingPods(before: subject, on: nodes, state) { state.release(pod) }
+            return body(&state)
+        }
+    }
+
+    /// The leaving pods that can be in the workload's way on these nodes, ascending. Nil stands for all nodes.
+    private func leavingPods(before subject: DemandUnit.Subject, on nodes: NodeBitset?, _ state: SolverState) -> [Int] {
+        let members: [Int] =
+            switch subject {
+            case .pod(let pod): [pod]
+            case .group(let top): state.groups.pods(below: top)
+            }
+        guard let nodes, state.areLocal(members), self.leaving.isDisjoint(with: members) else {
+            return self.leaving.sorted()
+        }
+        return self.leaving.lazy.filter { state.node(of: $0).map(nodes.contains) == true }.sorted()
+    }
+
     /// Calls `body` on the state in which the reserved pods run. All changes are rolled back.
     func trying<Result>(on state: inout SolverState, _ body: (inout SolverState) -> Result) -> Result {
         state.expectLater(self.pods, false)
@@ -99,7 +123,7 @@ struct Reservations {
         in state: inout SolverState
     ) -> [Int] {
         defer { self.leaving.formUnion(victims) }
-        return self.book(besides: self.leaving.sorted() + victims, in: &state) {
+        return self.book(besides: self.leavingPods(before: subject, on: nodes, state) + victims, in: &state) {
             subject.place(on: &$0, PreemptionSearch.query(on: nodes))
         }
     }

@@ -12,7 +12,7 @@ package struct ExcessLedger {
         case preemption(by: String)
     }
 
-    private struct Holder: Hashable {
+    fileprivate struct Holder: Hashable {
         let owner: String
         let model: String?
 
@@ -39,7 +39,7 @@ package struct ExcessLedger {
 
     private typealias Entry = (rank: FillRank, account: Account)
 
-    let purpose: Purpose
+    var purpose: Purpose
     /// Whether a waiting workload counts as running, and so takes its owner above the guarantee.
     var isEnlarged: Bool = false
     private let policy: QueuePolicy
@@ -69,73 +69,104 @@ package struct ExcessLedger {
 
     var isEmpty: Bool { self.accounts.isEmpty }
 
-    /// Whether these pods of one workload may be victims, if there are no others.
-    func covers(_ pods: [PodState]) -> Bool {
-        guard self.purpose != .takeBack || pods.allSatisfy({ $0.obstacleToReturn == nil }) else { return false }
-        if self.isExempt(pods) { return true }
-        return self.parts(of: pods).contains { part in
-            self.accounts[part.holder]?.contains { $0.rank == part.rank } == true
+    /// Whether the pods may be victims, if there are no others.
+    func covers(_ pods: Footprint) -> Bool {
+        guard self.purpose != .takeBack || pods.mayReturn else { return false }
+        return self.isExempt(pods)
+            || pods.parts.contains { part in self.accounts[part.holder]?.contains { $0.rank == part.rank } == true }
+    }
+
+    /// Whether the owner of one unit may lose it beside the earlier victims. A gang on several models borrows if it does so
+    /// on one of them.
+    ///
+    /// - Parameter gang: The unit's gang if it is evicted as a whole, and counted in several calls.
+    func allows(_ pods: Footprint, of gang: Int? = nil) -> Bool {
+        // A member without devices frees nothing that could be guaranteed.
+        if pods.parts.isEmpty || self.isExempt(pods) { return true }
+        return pods.parts.contains { part in
+            guard let entries = self.accounts[part.holder], entries.contains(where: { $0.rank == part.rank }) else {
+                return false
+            }
+            let whole: Int = self.size(of: part, with: gang)
+            return entries.allSatisfy { rank, before in
+                var account: Account = before
+                return rank > part.rank || account.spend(part.thousandths, of: whole, for: self.purpose)
+            }
         }
     }
 
-    /// Counts the pods of one unit, unless their owner would lose more than it must. A gang on several models borrows if
-    /// it does so on one of them.
-    ///
-    /// - Parameter gang: Their gang if it is evicted as a whole, and counted in several calls.
-    mutating func spend(_ pods: [PodState], of gang: Int? = nil) -> Bool {
-        guard let spent = self.accounts(after: pods, of: gang) else { return false }
-        for (holder, whole, accounts) in spent {
-            self.accounts[holder] = accounts
-            if let gang { self.takenByGang[gang, default: [:]][holder] = whole }
+    /// Counts the unit, if `allows` does.
+    @discardableResult
+    mutating func spend(_ pods: Footprint, of gang: Int? = nil) -> Bool {
+        guard self.allows(pods, of: gang) else { return false }
+        for part in pods.parts where !self.isExempt(pods) {
+            let whole: Int = self.size(of: part, with: gang)
+            if let gang { self.takenByGang[gang, default: [:]][part.holder] = whole }
+            guard var entries = self.accounts[part.holder] else { continue }
+            for index in entries.indices where entries[index].rank <= part.rank {
+                _ = entries[index].account.spend(part.thousandths, of: whole, for: self.purpose)
+            }
+            self.accounts[part.holder] = entries
         }
         return true
     }
 
-    /// Whether `spend` would count the pods.
-    func allows(_ pods: [PodState], of gang: Int?) -> Bool { self.accounts(after: pods, of: gang) != nil }
+    mutating func spend(_ pods: [PodState]) -> Bool { self.spend(self.footprint(of: pods)) }
 
-    /// One holder's accounts, and the size of the victim so far.
-    private typealias Spent = (holder: Holder, whole: Int, accounts: [Entry]?)
-
-    /// Nil if the pods may not go.
-    private func accounts(after pods: [PodState], of gang: Int?) -> [Spent]? {
-        if self.isExempt(pods) { return [] }
-        var isBorrower: Bool = false
-        let spent: [Spent] = self.parts(of: pods).map { holder, size, rank in
-            let whole: Int = size + (gang.flatMap { self.takenByGang[$0]?[holder] } ?? 0)
-            guard var entries = self.accounts[holder] else { return (holder, whole, nil) }
-            var borrows: Bool = entries.contains { $0.rank == rank }
-            for index in entries.indices where entries[index].rank <= rank {
-                if !entries[index].account.spend(size, of: whole, for: self.purpose) { borrows = false }
-            }
-            isBorrower = isBorrower || borrows
-            return (holder, whole, entries)
-        }
-        // A member without devices frees nothing that could be guaranteed.
-        return isBorrower || spent.isEmpty ? spent : nil
+    /// The size of the victim so far.
+    private func size(of part: Part, with gang: Int?) -> Int {
+        part.thousandths + (gang.flatMap { self.takenByGang[$0]?[part.holder] } ?? 0)
     }
 
-    private func isExempt(_ pods: [PodState]) -> Bool {
+    private func isExempt(_ pods: Footprint) -> Bool {
         guard case .preemption(let team) = self.purpose else { return false }
-        return !pods.contains { self.policy.mayGuarantee($0, against: team) }
+        return pods.parts.allSatisfy { !$0.hasGuarantee || $0.holder.owner == team }
     }
 
-    /// What pods that stop together hold of one model, and the highest of their ranks.
-    private typealias Part = (holder: Holder, thousandths: Int, rank: FillRank)
+    // MARK: Footprints
 
-    /// Nearly always one, so a list is quicker than a dictionary.
-    private func parts(of pods: [PodState]) -> [Part] {
-        var parts: [Part] = []
+    /// What pods that stop together hold. It is the same for all ledgers of a plan in which some owner borrows.
+    struct Footprint {
+        /// Nearly always one, so a list is quicker than a dictionary.
+        fileprivate var parts: [Part] = []
+        fileprivate let mayReturn: Bool
+        /// A ledger without borrowers need not know which pods are firm.
+        fileprivate let hasRanks: Bool
+    }
+
+    /// What the pods hold of one model, and the highest of their ranks.
+    fileprivate struct Part {
+        let holder: Holder
+        let hasGuarantee: Bool
+        var thousandths: Int
+        var rank: FillRank
+    }
+
+    /// Makes the footprint only if the unit has none yet, because each search reads thousands of units.
+    func footprint(of unit: VictimUnit) -> Footprint {
+        if let known = unit.footprint, known.hasRanks || self.isEmpty { return known }
+        let footprint: Footprint = self.footprint(of: unit.states)
+        unit.footprint = footprint
+        return footprint
+    }
+
+    func footprint(of pods: [PodState]) -> Footprint {
+        var footprint: Footprint = Footprint(
+            mayReturn: pods.allSatisfy { $0.obstacleToReturn == nil }, hasRanks: !self.isEmpty)
         for pod in pods where pod.usesDevices {
             let holder: Holder = Holder(owner: self.policy.owner(of: pod), model: self.models[pod.node])
             let rank: FillRank = self.firmPods.keys.contains(pod.key) ? .firm : pod.fillRank
-            if let known = parts.firstIndex(where: { $0.holder == holder }) {
-                parts[known] = (holder, parts[known].thousandths + pod.cardThousandths, max(parts[known].rank, rank))
+            if let known = footprint.parts.firstIndex(where: { $0.holder == holder }) {
+                footprint.parts[known].thousandths += pod.cardThousandths
+                footprint.parts[known].rank = max(footprint.parts[known].rank, rank)
             } else {
-                parts.append((holder, pod.cardThousandths, rank))
+                footprint.parts.append(
+                    Part(
+                        holder: holder, hasGuarantee: self.policy.guarantees[holder.owner, default: 0] > 0,
+                        thousandths: pod.cardThousandths, rank: rank))
             }
         }
-        return parts
+        return footprint
     }
 }
 

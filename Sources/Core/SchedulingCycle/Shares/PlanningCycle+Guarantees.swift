@@ -192,6 +192,7 @@ extension PlanningCycle {
             self.explainer.note(
                 unit.pods, Diagnosis.Explanation(reason: .nodesReserved, evidence: Evidence(detail: detail)))
         }
+        if choices.contains(where: { self.awaitFreedNodes(of: unit, among: $0) }) { return true }
         // A job whose team has its guarantee already needs no more than its priority, if that finds victims.
         let size: Int = self.leastThousandths(of: unit)
         guard unit.ticket.isService || shares.contains(where: { $0.guarantees(size, to: unit.ticket.owner) }) else {

@@ -57,27 +57,6 @@ extension PlanningCycle {
 
     mutating func sharesOfEachModel() -> [OwnerShares] { self.scopes().map { self.sharesAfterPreemption(in: $0) } }
 
-    /// Who borrows once this plan's victims are gone.
-    ///
-    /// - Parameter claimant: Counts as running, so that its team's work of a lower rank may have to give way.
-    mutating func excess(for purpose: ExcessLedger.Purpose, claimant: DemandUnit? = nil) -> ExcessLedger {
-        var isEnlarged: Bool = false
-        let shares: [OwnerShares] = self.sharesOfEachModel().map { before in
-            var shares: OwnerShares = before
-            if let claimant, self.isGuaranteed(claimant, before) {
-                shares.add(self.leastThousandths(of: claimant), to: claimant.ticket.owner, at: claimant.ticket.rank)
-                if shares.held(by: claimant.ticket.owner) > shares.guarantee(of: claimant.ticket.owner) {
-                    isEnlarged = true
-                }
-            }
-            let isLent: Bool = shares.thousandthsByOwner.contains { $0.value > shares.guarantee(of: $0.key) }
-            return isLent ? self.countingFirmPods(in: shares) : shares
-        }
-        var ledger: ExcessLedger = ExcessLedger(for: purpose, shares, self.guarantees.models, self.rules.policy)
-        ledger.isEnlarged = isEnlarged
-        return ledger
-    }
-
     /// See `Plan.shares`.
     mutating func reportedShares() -> [GuaranteedShare] {
         self.scopes().flatMap { self.sharesBeforePlan(in: $0).all }.sorted {

@@ -83,13 +83,18 @@ extension PlanningCycle {
     ) -> [VictimUnit]? {
         var rule: EvictionRule = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
         // Work that borrows already goes before work that only the unit's start would turn into a borrower.
-        if excess.isEnlarged, case let present = self.excess(for: .takeBack), !present.isEmpty {
-            rule.excess = present
-            if let victims = self.victims(self.search(for: unit.subject, on: nodes, under: rule)) { return victims }
+        rule.excess = self.excess(for: .takeBack)
+        let question: RecentFailures.Question? = self.question(.findsBorrowers, about: unit, on: nodes)
+        var result: PreemptionSearch.Result = self.preemption.failures[question] ?? PreemptionSearch.Result()
+        if self.preemption.failures[question] == nil, rule.excess?.isEmpty == false {
+            result = self.result(of: self.search(for: unit.subject, on: nodes, under: rule))
+            if result.victims == nil { self.preemption.failures[question] = result }
         }
         rule.excess = excess
-        if let victims = self.victims(self.search(for: unit.subject, on: nodes, under: rule)) { return victims }
-        guard self.preemption.hasCoveredPods else { return nil }
+        if result.victims == nil, excess.isEnlarged {
+            result = self.result(of: self.search(for: unit.subject, on: nodes, under: rule))
+        }
+        guard result.victims == nil, result.metBudget else { return result.victims }
         rule.passesBudgets = true
         return self.victims(self.search(for: unit.subject, on: nodes, under: rule))
     }

@@ -1,0 +1,62 @@
+import SchedulingCycle
+import SchedulingModel
+import Testing
+
+@Suite("Evictions that a plan can do without")
+struct NeedlessEvictionTests {
+    /// `early` would evict `small`, which is the cheapest. `late` needs a node of the gang, and frees the other as well.
+    private static func cluster(_ editMember: (inout PodState) -> Void = { _ in }) -> QueuedCluster {
+        var cluster = QueuedCluster(nodes: 3)
+        let gang = PodGroupKey(namespace: "ml", name: "gang")
+        cluster.groups = [PodGroup(key: gang, minMember: 2)]
+        cluster.run("small", 4, on: "n0")
+        cluster.run("neighbour", 4, on: "n0") { $0.priority = 100 }
+        for rank in 0..<2 {
+            cluster.run("gang-\(rank)", 8, on: "n\(rank + 1)") { pod in
+                pod.group = gang
+                editMember(&pod)
+            }
+        }
+        cluster.wait("early", 4, hours: 0) { $0.priority = 20 }
+        cluster.wait("late", 8, hours: 0) { $0.priority = 10 }
+        return cluster
+    }
+
+    private static func victims(_ plan: Plan) -> [String] { plan.preemptions.flatMap(\.victims).map(\.name).sorted() }
+
+    @Test("a preemptor takes what a later one's victims leave free")
+    func surplus() throws {
+        let plan = try Self.cluster().plan()
+        #expect(Self.victims(plan) == ["gang-0", "gang-1"])
+        #expect(plan.reservedNodes.joined().sorted() == ["n1", "n2"])
+        #expect(plan.pending.first { $0.pod.name == "early" }?.fix == nil)
+    }
+
+    @Test("it does not wait for victims that take much longer to leave")
+    func slowVictims() throws {
+        let plan = try Self.cluster { $0.stopCost.graceSeconds = 600 }.plan()
+        #expect(Self.victims(plan) == ["gang-0", "gang-1", "small"])
+    }
+
+    @Test("it keeps victims on whose node another preemptor counts")
+    func sharedVictims() throws {
+        var cluster = Self.cluster()
+        cluster.pods.removeAll { $0.key.name == "early" }
+        cluster.wait("first", 2, hours: 0) { $0.priority = 21 }
+        cluster.wait("second", 2, hours: 0) { $0.priority = 20 }
+        #expect(Self.victims(try cluster.plan()).contains("small"))
+    }
+
+    @Test("a team does not borrow by pods that still wait for their victims")
+    func waitingPodsDoNotBorrow() throws {
+        var cluster = QueuedCluster(nodes: 2)
+        cluster.policy.guarantees = ["a": 8]
+        cluster.run("guaranteed", 8, on: "n0", of: "a")
+        cluster.run("guest", 8, on: "n1", of: "c")
+        cluster.wait("loan", 8, hours: 0, of: "a") { $0.priority = 20 }
+        cluster.wait("rival", 8, hours: 0, of: "b") { $0.priority = 10 }
+        for index in cluster.pods.indices { cluster.pods[index].stopCost.hasConsent = true }
+        cluster.pods[1].priority = -1
+        #expect(Self.victims(try cluster.plan()) == ["guest"])
+    }
+}
