@@ -38,6 +38,13 @@ struct NeedlessEvictionTests {
         #expect(Self.victims(plan) == ["gang-0", "gang-1", "small"])
     }
 
+    @Test("it does not count on victims that kube-scheduler may not choose")
+    func foreignPreemptor() throws {
+        var cluster = Self.cluster()
+        cluster.foreignPods = [PodKey(namespace: "ml", name: "late")]
+        #expect(Self.victims(try cluster.plan()).contains("small"))
+    }
+
     @Test("it keeps victims on whose node another preemptor counts")
     func sharedVictims() throws {
         var cluster = Self.cluster()

@@ -8,11 +8,10 @@ extension PlanningCycle {
     mutating func dropNeedlessEvictions() {
         let evicting: [Int] = self.holds.all.indices.filter { !self.holds.all[$0].disruptions.isEmpty }
         guard evicting.count > 1 else { return }
-        let sizes: [Int] = evicting.map { self.thousandths(of: self.holds.all[$0].awaited) }
+        let sizes: [Int] = self.holds.all.map { self.thousandths(of: $0.awaited) }
         var surplus: NodeBitset = self.nodesWithSurplus()
-        for (_, index) in zip(sizes, evicting).sorted(by: { ($1.0, $0.1) < ($0.0, $1.1) })
-        where !surplus.isEmpty && self.dropEviction(ofHoldAt: index, using: surplus) {
-            surplus = self.nodesWithSurplus()
+        for index in evicting.sorted(by: { sizes[$0] > sizes[$1] }) where !surplus.isEmpty {
+            if self.dropEviction(ofHoldAt: index, using: surplus) { surplus = self.nodesWithSurplus() }
         }
     }
 
@@ -37,10 +36,11 @@ extension PlanningCycle {
         let nodes: NodeBitset? = hold.unit.singlePod == nil ? hold.openNodes : hold.openNodes.intersection(surplus)
         var suitable: NodeBitset = self.holds.suitableNodes(of: hold.unit, in: &self.state)
         suitable.formIntersection(surplus)
+        // A service waits for no checkpoint. A pod that depends on other pods could depend on a later preemptor.
         guard !suitable.isEmpty, self.snapshot.pods[hold.unit.pods[0]].waitsForCheckpoints,
-            !self.isReliedOn(holdAt: index)
+            self.state.areLocal(hold.pods), self.preemptsByOwnRules(for: hold.unit), !self.isReliedOn(holdAt: index)
         else { return false }
-        let slow: [Int] = self.leavingPods(slowerThan: hold.awaited)
+        let slow: [Int] = self.leavingPods(slowerThan: hold.awaited) + self.uncertainVictims(besides: index)
         var later: Reservations = self.reservations
         later.expect(hold.awaited + slow, false)
         func move(in state: inout SolverState) -> Bool {
@@ -84,7 +84,21 @@ extension PlanningCycle {
             }
     }
 
-    /// The leaving pods that may stay much longer than these victims would. A service gets a long warning of a take-back.
+    /// The victims that may never be evicted: kube-scheduler chooses its own, and a take-back from the claimant's team may
+    /// wait until the team's other preemptors run.
+    private func uncertainVictims(besides index: Int) -> [Int] {
+        self.holds.all.enumerated().filter { position, hold in
+            guard position != index, let first = hold.disruptions.first else { return false }
+            return !self.preemptsByOwnRules(for: hold.unit)
+                || first.isForGuarantee
+                    && hold.awaited.contains {
+                        self.rules.policy.owner(of: self.snapshot.pods[$0]) == hold.unit.ticket.owner
+                    }
+        }.flatMap(\.element.awaited)
+    }
+
+    /// The leaving pods that may stay much longer than these victims would, apart from a checkpoint notice. Any replica may,
+    /// because a service can get an hour's warning.
     private func leavingPods(slowerThan victims: [Int]) -> [Int] {
         let pods: [PodState] = self.snapshot.pods
         let seconds: Int64 = Self.slackSeconds + Int64(victims.map { pods[$0].stopCost.graceSeconds }.max() ?? 0)

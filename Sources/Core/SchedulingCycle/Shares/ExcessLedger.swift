@@ -130,7 +130,7 @@ package struct ExcessLedger {
         /// Nearly always one, so a list is quicker than a dictionary.
         fileprivate var parts: [Part] = []
         fileprivate let mayReturn: Bool
-        /// A ledger without borrowers need not know which pods are firm.
+        /// False if a ledger without borrowers made it, which need not know the firm pods. Another ledger makes it again.
         fileprivate let hasRanks: Bool
     }
 

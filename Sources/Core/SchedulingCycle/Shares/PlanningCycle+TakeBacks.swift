@@ -88,7 +88,7 @@ extension PlanningCycle {
         var result: PreemptionSearch.Result = self.preemption.failures[question] ?? PreemptionSearch.Result()
         if self.preemption.failures[question] == nil, rule.excess?.isEmpty == false {
             result = self.result(of: self.search(for: unit.subject, on: nodes, under: rule))
-            if result.victims == nil { self.preemption.failures[question] = result }
+            if result.victims == nil, !result.limitReached { self.preemption.failures[question] = result }
         }
         rule.excess = excess
         if result.victims == nil, excess.isEnlarged {
