@@ -12,6 +12,8 @@ struct DryRun {
     /// How much a plan finds out beside its decisions.
     enum Depth: Equatable {
         case decisions
+        /// Why running pods cannot move.
+        case moves
         /// Why each pod waits.
         case reasons
         /// Why the pods of one namespace wait, and what would help each of them.
@@ -143,6 +145,7 @@ struct DryRun {
         switch depth {
         case .decisions:
             configuration.planner.skipReports()
+        case .moves: (configuration.planner.diagnosedPods, configuration.planner.provesBound) = ([], false)
         case .reasons: (configuration.planner.searchesFixes, configuration.planner.provesBound) = (false, false)
         case .fixes(let namespace):
             (configuration.planner.fixStepLimit, configuration.planner.provesBound) = (.max, false)

@@ -329,6 +329,7 @@ package struct PlanRun: Sendable {
 
     /// Plans as deeply as the request needs.
     private func plan(_ progress: inout DryRun.Progress, by run: DryRun) throws(RefusedPlan) -> PublishedPlan {
+        if self.request.drain != nil { return try run.plan(&progress, .moves) }
         guard let name = self.request.explain else {
             return try run.plan(&progress, self.request.listsQueue ? .reasons : .everything)
         }
