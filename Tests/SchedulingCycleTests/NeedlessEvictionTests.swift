@@ -45,13 +45,35 @@ struct NeedlessEvictionTests {
         #expect(Self.victims(try cluster.plan()).contains("small"))
     }
 
-    @Test("it keeps victims on whose node another preemptor counts")
+    @Test("preemptors that share a victim leave it together")
     func sharedVictims() throws {
         var cluster = Self.cluster()
         cluster.pods.removeAll { $0.key.name == "early" }
         cluster.wait("first", 2, hours: 0) { $0.priority = 21 }
         cluster.wait("second", 2, hours: 0) { $0.priority = 20 }
-        #expect(Self.victims(try cluster.plan()).contains("small"))
+        #expect(Self.victims(try cluster.plan()) == ["gang-0", "gang-1"])
+    }
+
+    @Test("a victim stays if a later one on its node frees enough")
+    func sameNode() throws {
+        var cluster = QueuedCluster(nodes: 1)
+        cluster.run("small-0", 2, on: "n0") { $0.priority = -2 }
+        cluster.run("small-1", 2, on: "n0") { $0.priority = -2 }
+        cluster.run("large", 4, on: "n0")
+        cluster.wait("early", 4, hours: 0) { $0.priority = 20 }
+        cluster.wait("late", 2, hours: 0) { $0.priority = 10 }
+        let plan = try cluster.plan()
+        #expect(Self.victims(plan).count == 2 && plan.preemptions.count == 2)
+    }
+
+    @Test("guaranteed work reserves what the last borrower leaves free")
+    func lastBorrower() throws {
+        var cluster = QueuedCluster(nodes: 1)
+        cluster.policy.guarantees = ["a": 4, "b": 4]
+        cluster.run("borrower", 8, on: "n0", of: "c") { $0.stopCost.hasConsent = true }
+        cluster.wait("first", 4, hours: 2, of: "a")
+        cluster.wait("second", 4, hours: 1, of: "b")
+        #expect(try cluster.plan().preemptions.flatMap(\.reservations).map(\.pod.name) == ["first", "second"])
     }
 
     @Test("a team does not borrow by pods that still wait for their victims")

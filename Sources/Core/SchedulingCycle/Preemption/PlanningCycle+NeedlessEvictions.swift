@@ -1,21 +1,35 @@
 import PlacementSolver
 import SchedulingModel
 
-/// Preemptors choose their victims in turns. A later one may evict a gang, and free more than it needs. An earlier one that
-/// fits there then evicts nothing.
+/// Preemptors choose their victims in turns, and a later one may free more than it needs. So at the end a victim is spared
+/// if the preemptors on its nodes all fit without its eviction.
 extension PlanningCycle {
-    /// Call it once all workloads have had their turns. The largest evictions are dropped first.
+    private typealias Places = [(pod: Int, place: Candidate)]
+
+    /// Call it once all workloads have had their turns. The largest evictions are tried first: whole, and then in parts.
     mutating func dropNeedlessEvictions() {
         let evicting: [Int] = self.holds.all.indices.filter { !self.holds.all[$0].disruptions.isEmpty }
         guard evicting.count > 1 else { return }
         let sizes: [Int] = self.holds.all.map { self.thousandths(of: $0.awaited) }
         var surplus: NodeBitset = self.nodesWithSurplus()
-        for index in evicting.sorted(by: { sizes[$0] > sizes[$1] }) where !surplus.isEmpty {
-            if self.dropEviction(ofHoldAt: index, using: surplus) { surplus = self.nodesWithSurplus() }
+        for index in evicting.sorted(by: { sizes[$0] > sizes[$1] }) {
+            let all: [Disruption] = self.holds.all[index].disruptions
+            for part in [all] + (all.count > 1 ? all.map { [$0] } : []) {
+                guard !surplus.isEmpty, !self.holds.all[index].disruptions.isEmpty else { break }
+                if self.spare(part, ofHoldAt: index, using: surplus) { surplus = self.nodesWithSurplus() }
+            }
         }
     }
 
     private func thousandths(of pods: [Int]) -> Int { pods.reduce(0) { $0 + self.snapshot.pods[$1].cardThousandths } }
+
+    private func pods(of disruptions: [Disruption]) -> [Int] {
+        disruptions.flatMap(\.pods).compactMap(self.snapshot.podIndex)
+    }
+
+    private func nodes(of pods: [Int]) -> NodeBitset {
+        NodeBitset(capacity: self.state.nodeCount, members: pods.compactMap(self.state.node(of:)))
+    }
 
     /// The nodes on which the victims free more than the preemptors take.
     private func nodesWithSurplus() -> NodeBitset {
@@ -29,72 +43,125 @@ extension PlanningCycle {
             })
     }
 
-    /// - Returns: Whether the preemptor has other places now.
-    private mutating func dropEviction(ofHoldAt index: Int, using surplus: NodeBitset) -> Bool {
-        let hold: NodeHolds.Hold = self.holds.all[index]
-        // A gang may also have members on nodes that are free already.
-        let nodes: NodeBitset? = hold.unit.singlePod == nil ? hold.openNodes : hold.openNodes.intersection(surplus)
-        var suitable: NodeBitset = self.holds.suitableNodes(of: hold.unit, in: &self.state)
-        suitable.formIntersection(surplus)
-        // A service waits for no checkpoint. A pod that depends on other pods could depend on a later preemptor.
-        guard !suitable.isEmpty, self.snapshot.pods[hold.unit.pods[0]].waitsForCheckpoints,
-            self.state.areLocal(hold.pods), self.preemptsByOwnRules(for: hold.unit), !self.isReliedOn(holdAt: index)
-        else { return false }
-        let slow: [Int] = self.leavingPods(slowerThan: hold.awaited) + self.uncertainVictims(besides: index)
-        var later: Reservations = self.reservations
-        later.expect(hold.awaited + slow, false)
-        func move(in state: inout SolverState) -> Bool {
-            for pod in hold.pods { state.release(pod) }
-            return hold.unit.subject.place(on: &state, PreemptionSearch.query(on: nodes)).count >= hold.pods.count
-        }
-        guard later.looking(at: &self.state, for: hold.unit.subject, on: nodes, move) else { return false }
-        // Affinity and spreads reach other nodes.
-        let distant: [Int] = later.pods.filter { !self.state.areLocal([$0]) && !hold.pods.contains($0) }
-        guard
-            later.looking(at: &self.state, { state in move(in: &state) && distant.allSatisfy { state.stillFits($0) } })
-        else { return false }
+    // MARK: Sparing victims
 
-        later.cancel(hold.pods, in: &self.state)
-        let pods: [Int] = later.reserve(for: hold.unit.subject, on: nodes, evicting: [], in: &self.state)
-        later.expect(slow, true)
+    /// - Returns: Whether the preemptors have other places now.
+    private mutating func spare(_ disruptions: [Disruption], ofHoldAt index: Int, using surplus: NodeBitset) -> Bool {
+        let spared: [Int] = self.pods(of: disruptions)
+        guard let moving = self.holds(relyingOn: spared, ofHoldAt: index), !self.areCountedOn(spared, after: index)
+        else { return false }
+        var holds: [NodeHolds.Hold] = moving.map { self.holds.all[$0] }
+        holds[0].disruptions.removeAll(where: disruptions.contains)
+        holds[0].awaited.removeAll(where: spared.contains)
+        let unusable: [Int] = self.leavingPods(slowerThan: self.holds.all[index].awaited) + self.uncertainVictims()
+        var later: Reservations = self.reservations
+        later.expect(spared + unusable, false)
+        guard let places = self.otherPlaces(of: holds, using: surplus, later) else { return false }
+
+        later.cancel(holds.flatMap(\.pods), in: &self.state)
+        later.reserve(Array(places.joined()), in: &self.state)
+        later.expect(unusable.filter { !spared.contains($0) }, true)
         self.reservations = later
-        self.holds.all[index] = NodeHolds.Hold(
-            unit: hold.unit, cause: .preemption, standIn: nil, pods: pods, nodes: pods.compactMap(self.state.node(of:)),
-            awaited: [], lendsUntilSeconds: nil)
-        self.preemption.victimGroups.subtract(hold.awaited.map { self.state.groups.topGroupByPod[$0] })
-        self.explainer.setFix(nil, of: hold.pods)
+        for (position, var hold) in holds.enumerated() {
+            (hold.pods, hold.nodes) = (places[position].map(\.pod), places[position].map(\.place.node))
+            self.holds.all[moving[position]] = hold
+        }
+        self.preemption.victimGroups.subtract(spared.map { self.state.groups.topGroupByPod[$0] })
+        self.explainer.setFix(self.fix(evicting: holds[0].awaited), of: holds[0].pods)
         return true
     }
 
-    /// Whether other decisions count on the hold's victims: for their nodes, their gangs, or their teams' guarantees.
-    private func isReliedOn(holdAt index: Int) -> Bool {
-        let (hold, pods): (NodeHolds.Hold, [PodState]) = (self.holds.all[index], self.snapshot.pods)
-        let nodes: Set<Int> = Set(hold.awaited.compactMap(self.state.node(of:)))
-        let gangs: Set<Int> = Set(hold.awaited.map { self.state.groups.topGroupByPod[$0] }).subtracting([-1])
-        let teams: Set<String> = Set(hold.awaited.map { self.rules.policy.owner(of: pods[$0]) })
-        let own: Set<Int> = Set(hold.pods + hold.awaited)
-        return self.reservations.pods.contains {
-            self.state.node(of: $0).map(nodes.contains) == true && !own.contains($0)
+    /// The positions of the hold, and then of the others on the victims' nodes. Nil if one of them must keep its places.
+    private func holds(relyingOn victims: [Int], ofHoldAt index: Int) -> [Int]? {
+        let (all, nodes): ([NodeHolds.Hold], NodeBitset) = (self.holds.all, self.nodes(of: victims))
+        let moving: [Int] =
+            [index] + all.indices.filter { $0 != index && all[$0].nodes.contains(where: nodes.contains) }
+        let pods: Set<Int> = Set(moving.flatMap { all[$0].pods })
+        let mayMove: Bool = moving.map { all[$0] }.allSatisfy { hold in
+            // A service waits for no checkpoint. A pod with rules about other pods could depend on a later preemptor.
+            hold.cause == .preemption && self.snapshot.pods[hold.unit.pods[0]].waitsForCheckpoints
+                && self.state.areLocal(hold.pods) && self.preemptsByOwnRules(for: hold.unit)
         }
-            || gangs.flatMap(self.state.groups.pods(below:)).contains {
-                pods[$0].node == nil || self.reservations.leavingPods.contains($0) && !own.contains($0)
-            }
-            || self.holds.all[(index + 1)...].contains {
-                $0.disruptions.first?.isForGuarantee == true && teams.contains($0.unit.ticket.owner)
+        let hasUnlisted: Bool = self.reservations.pods.contains {
+            self.state.node(of: $0).map(nodes.contains) == true && !pods.contains($0)
+        }
+        return mayMove && !hasUnlisted ? moving : nil
+    }
+
+    /// Whether another decision needs the victims' gang to lose them, or their team to hold less.
+    private mutating func areCountedOn(_ victims: [Int], after index: Int) -> Bool {
+        let pods: [PodState] = self.snapshot.pods
+        let gangs: Set<Int> = Set(victims.map { self.state.groups.topGroupByPod[$0] }).subtracting([-1])
+        let leavesGangInPart: Bool = gangs.flatMap(self.state.groups.pods(below:)).contains {
+            pods[$0].node == nil || self.reservations.leavingPods.contains($0) && !victims.contains($0)
+        }
+        let byOwner: [String: [Int]] = Dictionary(grouping: victims) { self.rules.policy.owner(of: pods[$0]) }
+        let claims: [QueueTicket] = self.holds.all[(index + 1)...].filter {
+            $0.disruptions.first?.isForGuarantee == true
+        }
+        .map(\.unit.ticket)
+        return leavesGangInPart
+            || claims.contains { ticket in
+                guard let own = byOwner[ticket.owner] else { return false }
+                let size: Int = self.thousandths(of: own.filter { pods[$0].fillRank >= ticket.rank })
+                return size > 0 && !self.sharesOfEachModel().allSatisfy { self.isGuaranteed(size, for: ticket, $0) }
             }
     }
 
-    /// The victims that may never be evicted: kube-scheduler chooses its own, and a take-back from the claimant's team may
-    /// wait until the team's other preemptors run.
-    private func uncertainVictims(besides index: Int) -> [Int] {
-        self.holds.all.enumerated().filter { position, hold in
-            guard position != index, let first = hold.disruptions.first else { return false }
+    /// New places for each hold, among its neighbours' and the surplus. Nil if one has none, or would evict for the others.
+    private mutating func otherPlaces(
+        of holds: [NodeHolds.Hold], using surplus: NodeBitset, _ later: Reservations
+    ) -> [Places]? {
+        let booked: [Int] = holds.flatMap(\.pods)
+        var nodes: NodeBitset = self.nodes(of: booked)
+        nodes.formUnion(surplus)
+        let open: [NodeBitset?] = holds.map { hold in
+            let staysWithVictims: Bool = hold.pods.count == 1 && !hold.awaited.isEmpty
+            return hold.openNodes.intersection(staysWithVictims ? self.nodes(of: hold.awaited) : nodes)
+        }
+        let places: [Places] = later.looking(at: &self.state, for: holds.map(\.unit.subject), on: nodes) { state in
+            for pod in booked { state.release(pod) }
+            var places: [Places] = Array(repeating: [], count: holds.count)
+            // Those with victims have the first right to them.
+            for index in holds.indices.sorted(by: { !holds[$0].awaited.isEmpty && holds[$1].awaited.isEmpty }) {
+                places[index] = holds[index].unit.subject.place(on: &state, PreemptionSearch.query(on: open[index]))
+                    .compactMap { pod in state.candidate(of: pod).map { (pod, $0) } }
+            }
+            return places
+        }
+        let areServed: Bool = zip(holds, places).allSatisfy { hold, own in
+            own.count >= hold.pods.count
+                && hold.disruptions.map { self.nodes(of: self.pods(of: [$0])) }.allSatisfy { freed in
+                    own.contains { freed.contains($0.place.node) }
+                }
+        }
+        return areServed && self.suitDistantPods(Array(places.joined()), insteadOf: booked, later) ? places : nil
+    }
+
+    /// Whether the reserved pods with affinity or spreads, which reach other nodes, still fit.
+    private mutating func suitDistantPods(_ places: Places, insteadOf booked: [Int], _ later: Reservations) -> Bool {
+        let distant: [Int] = later.pods.filter { !self.state.areLocal([$0]) }
+        return distant.isEmpty
+            || later.looking(at: &self.state) { state in
+                for pod in booked { state.release(pod) }
+                for (pod, place) in places { state.assume(pod, place) }
+                return distant.allSatisfy { state.stillFits($0) }
+            }
+    }
+
+    // MARK: Victims that no other preemptor should wait for
+
+    /// Those that may never be evicted: kube-scheduler chooses its own, and a take-back from the claimant's team may wait
+    /// until the team's other preemptors run.
+    private func uncertainVictims() -> [Int] {
+        self.holds.all.filter { hold in
+            guard let first = hold.disruptions.first else { return false }
             return !self.preemptsByOwnRules(for: hold.unit)
                 || first.isForGuarantee
                     && hold.awaited.contains {
                         self.rules.policy.owner(of: self.snapshot.pods[$0]) == hold.unit.ticket.owner
                     }
-        }.flatMap(\.element.awaited)
+        }.flatMap(\.awaited)
     }
 
     /// The leaving pods that may stay much longer than these victims would, apart from a checkpoint notice. Any replica may,
@@ -102,10 +169,12 @@ extension PlanningCycle {
     private func leavingPods(slowerThan victims: [Int]) -> [Int] {
         let pods: [PodState] = self.snapshot.pods
         let seconds: Int64 = Self.slackSeconds + Int64(victims.map { pods[$0].stopCost.graceSeconds }.max() ?? 0)
-        return self.reservations.leavingPods.subtracting(victims).filter {
-            pods[$0].isTerminating
-                ? pods[$0].stopCost.goneBySeconds > self.rules.now + seconds
-                : pods[$0].replica != nil || Int64(pods[$0].stopCost.graceSeconds) > seconds
+        return self.reservations.leavingPods.filter { pod in
+            let isSlow: Bool =
+                pods[pod].isTerminating
+                ? pods[pod].stopCost.goneBySeconds > self.rules.now + seconds
+                : pods[pod].replica != nil || Int64(pods[pod].stopCost.graceSeconds) > seconds
+            return isSlow && !victims.contains(pod)
         }.sorted()
     }
 }

@@ -145,7 +145,7 @@ extension PlanningCycle {
         let question: RecentFailures.Question? = self.question(.fitsLater, about: unit, on: nodes)
         let hasFailed: Bool = self.preemption.failures[question] != nil
         if hasFailed, !StateChecks.areEnabled { return false }
-        let fits: Bool = self.reservations.looking(at: &self.state, for: unit.subject, on: nodes) {
+        let fits: Bool = self.reservations.looking(at: &self.state, for: [unit.subject], on: nodes) {
             PreemptionSearch.fits(unit.subject, on: &$0, among: nodes)
         }
         precondition(!(fits && hasFailed), "a remembered failure is outdated")
@@ -200,9 +200,7 @@ extension PlanningCycle {
         search.ledger = EvictionLedger()
         let result: PreemptionSearch.Result = self.reservations.looking(at: &self.state, search.run(on:))
         self.preemption.steps.spend(result.stepCount, on: search.subject)
-        guard let victims = result.victims, !victims.isEmpty else { return nil }
-        let pods = victims.flatMap(\.pods).map { self.snapshot.pods[$0] }
-        return .preempt(pods: pods.map(\.key).sorted(), nodes: Set(pods.compactMap(\.node)).sorted())
+        return result.victims.flatMap { self.fix(evicting: $0.flatMap(\.pods)) }
     }
 
     private mutating func mayBePatient() -> Bool {
@@ -229,9 +227,14 @@ extension PlanningCycle {
                 disruptions: disruptions, openNodes: nodes))
         guard !victims.isEmpty else { return }
         self.preemption.hasVictims = true
-        let pods = evicted.map { self.snapshot.pods[$0] }
-        self.explainer.setFix(
-            .preempt(pods: pods.map(\.key).sorted(), nodes: Set(pods.compactMap(\.node)).sorted()), of: reserved)
+        self.explainer.setFix(self.fix(evicting: evicted), of: reserved)
+    }
+
+    /// Nil without victims.
+    func fix(evicting victims: [Int]) -> Fix? {
+        let pods: [PodState] = victims.map { self.snapshot.pods[$0] }
+        return pods.isEmpty
+            ? nil : .preempt(pods: pods.map(\.key).sorted(), nodes: Set(pods.compactMap(\.node)).sorted())
     }
 
     /// One disruption per single pod and per gang.

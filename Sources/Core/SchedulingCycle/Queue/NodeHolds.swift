@@ -35,9 +35,9 @@ struct NodeHolds {
         /// Nil if the pods exist.
         let standIn: StandIn?
         /// The pods that are booked, and the node of each.
-        let pods: [Int]
-        let nodes: [Int]
-        let awaited: [Int]
+        var pods: [Int]
+        var nodes: [Int]
+        var awaited: [Int]
         /// See `Reservation.lendsUntilSeconds`.
         let lendsUntilSeconds: Int64?
         var disruptions: [Disruption] = []

@@ -44,24 +44,27 @@ struct Reservations {
         }
     }
 
-    /// Like `looking`, for a `body` that only places this workload on these nodes.
+    /// Like `looking`, for a `body` that only places these workloads on these nodes.
     func looking<Result>(
-        at state: inout SolverState, for subject: DemandUnit.Subject, on nodes: NodeBitset?,
+        at state: inout SolverState, for subjects: [DemandUnit.Subject], on nodes: NodeBitset?,
         _ body: (inout SolverState) -> Result
     ) -> Result {
         self.trying(on: &state) { state in
-            for pod in self.leavingPods(before: subject, on: nodes, state) { state.release(pod) }
+            for pod in self.leavingPods(before: subjects, on: nodes, state) { state.release(pod) }
             return body(&state)
         }
     }
 
-    /// The leaving pods that can be in the workload's way on these nodes, ascending. Nil stands for all nodes.
-    private func leavingPods(before subject: DemandUnit.Subject, on nodes: NodeBitset?, _ state: SolverState) -> [Int] {
-        let members: [Int] =
+    /// The leaving pods that can be in the workloads' way on these nodes, ascending. Nil stands for all nodes.
+    private func leavingPods(
+        before subjects: [DemandUnit.Subject], on nodes: NodeBitset?, _ state: SolverState
+    ) -> [Int] {
+        let members: [Int] = subjects.flatMap { subject in
             switch subject {
             case .pod(let pod): [pod]
             case .group(let top): state.groups.pods(below: top)
             }
+        }
         guard let nodes, state.areLocal(members), self.leaving.isDisjoint(with: members) else {
             return self.leaving.sorted()
         }
@@ -115,6 +118,14 @@ struct Reservations {
         return self.reserve(places, awaiting: awaited.sorted(), in: &state)
     }
 
+    /// Reserves places that were found while `looking`.
+    mutating func reserve(_ places: [(pod: Int, place: Candidate)], in state: inout SolverState) {
+        _ = self.book(besides: self.leaving.sorted(), in: &state) { state in
+            for (pod, place) in places { state.assume(pod, place) }
+            return places.map(\.pod)
+        }
+    }
+
     /// Reserves the capacity that the workload gets once the leaving pods and `victims` are gone.
     ///
     /// - Returns: The pods that got a reservation.
@@ -123,7 +134,7 @@ struct Reservations {
         in state: inout SolverState
     ) -> [Int] {
         defer { self.leaving.formUnion(victims) }
-        return self.book(besides: self.leavingPods(before: subject, on: nodes, state) + victims, in: &state) {
+        return self.book(besides: self.leavingPods(before: [subject], on: nodes, state) + victims, in: &state) {
             subject.place(on: &$0, PreemptionSearch.query(on: nodes))
         }
     }

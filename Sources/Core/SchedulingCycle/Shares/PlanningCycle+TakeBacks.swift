@@ -151,7 +151,9 @@ extension PlanningCycle {
         else { return false }
         let key: GuaranteeRecord.Search? = self.searchKey(for: unit, on: nodes)
         guard key.map(self.guarantees.hopeless.contains) != true,
-            case let excess = self.excess(for: .takeBack, claimant: unit), !excess.isEmpty,
+            case let excess = self.excess(for: .takeBack, claimant: unit),
+            // Earlier victims may leave enough, although no borrower is left.
+            !excess.isEmpty || self.preemption.hasVictims && self.fitsLater(unit, on: nodes),
             !self.isAlreadySatisfied(unit, on: nodes)
         else { return false }
         let plain = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
