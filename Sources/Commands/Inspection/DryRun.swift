@@ -71,20 +71,21 @@ struct DryRun {
         self.foreign = snapshot.foreignPods(among: objects, settings)
     }
 
-    /// The first purchases change the next cycle's decisions, so the first cycle explains nothing if there are pools.
+    /// Purchases change the next cycle's decisions, so the first cycle explains nothing if there are pools. The searches of
+    /// `everything` cost more than a cycle, and wait until the decisions are settled.
     func plan(_ progress: inout Progress, _ depth: Depth) throws(RefusedPlan) -> PublishedPlan {
         var next: Depth = self.pools.isEmpty ? depth : .decisions
         while true {
             let (published, loop): (PublishedPlan, ControlLoop) = try self.cycle(progress, next)
-            let isDeepEnough: Bool = exchange(&next, with: depth) == depth
             if let findings = loop.newFindings, progress.passesLeft > 0 {
                 (progress.findings, progress.passesLeft) = (findings, progress.passesLeft - 1)
             } else if let changes = Self.endingReservations(of: published, in: progress.snapshot) {
                 progress.snapshot.apply(changes)
-            } else if isDeepEnough {
+            } else if exchange(&next, with: depth) == depth {
                 progress.planner = loop.informedPlanner
                 return published
             }
+            if depth != .everything { next = depth }
         }
     }
 
