@@ -17,14 +17,14 @@ struct VictimAllowance {
 
     /// Counts the unit, unless it may not be evicted beside the earlier ones.
     mutating func take(_ unit: VictimUnit) -> Bool {
-        let goesWhole: Bool = unit.group >= 0 && self.gangs.contains(unit.group)
+        let goesWhole: Bool = self.gangs.contains(unit.group)
         return self.rule.isTakeBack
-            ? self.takeBack(unit, of: goesWhole ? unit.group : nil)
+            ? self.take(borrower: unit, of: goesWhole ? unit.group : nil)
             // A gang is one victim, so it is counted at once.
-            : self.preempt(unit, isCounted: goesWhole && unit.kind == .shrink)
+            : self.take(outranked: unit, isCounted: goesWhole && unit.kind == .shrink)
     }
 
-    private mutating func preempt(_ unit: VictimUnit, isCounted: Bool) -> Bool {
+    private mutating func take(outranked unit: VictimUnit, isCounted: Bool) -> Bool {
         let hasBudget: Bool = unit.hasBudget(in: self.ledger)
         guard !hasBudget || self.ledger.budgetsAllow(unit.states) else { return false }
         if !isCounted, let footprint = self.excess.map({ self.victims.footprint(goingWith: unit, in: $0) }),
@@ -36,7 +36,7 @@ struct VictimAllowance {
         return true
     }
 
-    private mutating func takeBack(_ unit: VictimUnit, of gang: Int?) -> Bool {
+    private mutating func take(borrower unit: VictimUnit, of gang: Int?) -> Bool {
         // Once an owner has lost its excess, that refuses most of its units, and it is the quicker check.
         guard let footprint = self.excess?.footprint(of: unit), self.excess?.allows(footprint, of: gang) == true,
             case let pods = unit.states,
