@@ -284,7 +284,7 @@ struct Explainer {
         )
     }
 
-    /// Sets the fix for pods that are already explained.
+    /// Sets or removes the fix for pods that are already explained.
     mutating func setFix(_ fix: Fix?, of pods: [Int]) {
         for pod in pods {
             guard let answer = self.explanationNumber(of: pod) else { continue }

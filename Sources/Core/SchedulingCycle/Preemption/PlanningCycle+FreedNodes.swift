@@ -48,7 +48,7 @@ extension PlanningCycle {
     }
 
     /// Reserves a preemptor's nominated nodes again, if it fits there once its victims are gone. It comes here in every
-    /// cycle until then, so this reads no other node.
+    /// cycle until then, so this lets only the pods on those nodes leave, and looks for no victims.
     ///
     /// - Parameter nodes: Those that the unit may use; nil for all.
     mutating func awaitFreedNodes(of unit: DemandUnit, among nodes: NodeBitset?) -> Bool {

@@ -25,8 +25,8 @@ struct PreemptionRecord {
     var steps: PreemptionSteps
     var failures: RecentFailures = RecentFailures()
     /// Single pods for which no victims were found; identical pods share a key. The value is the fix that would help if
-    /// disruption budgets allowed its evictions. Entries stay valid for the whole cycle, because free capacity only
-    /// shrinks.
+    /// disruption budgets allowed its evictions. Entries are kept for the whole cycle, so what later victims leave
+    /// free waits for the next plan.
     var hopeless: [Search: Fix?] = [:]
     /// The lowest priority among pods that may be evicted. Nil if there are none.
     lazy var lowestPriority = self.snapshot.pods.lazy.filter(\.isEvictable).map(\.priority).min()
