@@ -38,6 +38,30 @@ struct NeedlessEvictionTests {
         #expect(Self.victims(plan) == ["gang-0", "gang-1", "small"])
     }
 
+    @Test("a service takes it too, but waits for no checkpoint", arguments: [false, true])
+    func service(savesCheckpoints: Bool) throws {
+        var cluster = Self.cluster { if savesCheckpoints { $0.stopCost.ownCause = .checkpoints(seconds: 600) } }
+        cluster.pods[4].stopCost.ownCause = .replica
+        #expect(Self.victims(try cluster.plan()) == ["gang-0", "gang-1"] + (savesCheckpoints ? ["small"] : []))
+    }
+
+    @Test(
+        "a pod with affinity takes it where its rule holds without a later preemptor",
+        arguments: [("neighbour", "zone", false), ("neighbour", "host", true), ("both", "host", true)])
+    func affinity(partners: String, key: String, evictsSmall: Bool) throws {
+        var cluster = Self.cluster()
+        for index in cluster.nodes.indices { cluster.nodes[index].labels = ["zone": "a", "host": "n\(index)"] }
+        cluster.pods[1].labels = ["app": "partner"]
+        if partners == "both" {
+            cluster.wait("last", 4, hours: 0) { ($0.priority, $0.labels) = (5, ["app": "partner"]) }
+        }
+        let selector = LabelSelector([LabelRequirement(key: "app", .isIn(["partner"]))])
+        cluster.pods[4].constraints.requiredPodAffinity = [
+            PodAffinityTerm(selector: selector, namespaces: nil, topologyKey: key)
+        ]
+        #expect(Self.victims(try cluster.plan()) == ["gang-0", "gang-1"] + (evictsSmall ? ["small"] : []))
+    }
+
     @Test("it does not count on victims that kube-scheduler may not choose")
     func foreignPreemptor() throws {
         var cluster = Self.cluster()

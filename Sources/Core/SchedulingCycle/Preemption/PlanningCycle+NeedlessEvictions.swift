@@ -53,19 +53,26 @@ extension PlanningCycle {
         var holds: [NodeHolds.Hold] = moving.map { self.holds.all[$0] }
         holds[0].disruptions.removeAll(where: disruptions.contains)
         holds[0].awaited.removeAll(where: spared.contains)
-        let unusable: [Int] = self.leavingPods(slowerThan: self.holds.all[index].awaited) + self.uncertainVictims()
+        let unusable: [Int] =
+            self.leavingPods(slowerThan: self.holds.all[index].awaited) + self.uncertainVictims()
+            + (holds.allSatisfy(self.waitsForCheckpoints) ? [] : self.victimsWithNotice())
         var later: Reservations = self.reservations
         later.expect(spared + unusable, false)
         guard let places = self.otherPlaces(of: holds, using: surplus, later) else { return false }
 
+        var all: [NodeHolds.Hold] = self.holds.all
+        for (position, var hold) in holds.enumerated() {
+            (hold.pods, hold.nodes) = (places[position].map(\.pod), places[position].map(\.place.node))
+            all[moving[position]] = hold
+        }
+        var eventual: Reservations = self.reservations
+        eventual.expect(spared, false)
+        guard self.suitDistantPods(Array(places.joined()), in: all, eventual) else { return false }
+
         later.cancel(holds.flatMap(\.pods), in: &self.state)
         later.reserve(Array(places.joined()), in: &self.state)
         later.expect(unusable.filter { !spared.contains($0) }, true)
-        self.reservations = later
-        for (position, var hold) in holds.enumerated() {
-            (hold.pods, hold.nodes) = (places[position].map(\.pod), places[position].map(\.place.node))
-            self.holds.all[moving[position]] = hold
-        }
+        (self.reservations, self.holds.all) = (later, all)
         self.preemption.victimGroups.subtract(spared.map { self.state.groups.topGroupByPod[$0] })
         self.explainer.setFix(self.fix(evicting: holds[0].awaited), of: holds[0].pods)
         return true
@@ -77,11 +84,10 @@ extension PlanningCycle {
         let moving: [Int] =
             [index] + all.indices.filter { $0 != index && all[$0].nodes.contains(where: nodes.contains) }
         let pods: Set<Int> = Set(moving.flatMap { all[$0].pods })
-        let mayMove: Bool = moving.map { all[$0] }.allSatisfy { hold in
-            // A service waits for no checkpoint. A pod with rules about other pods could depend on a later preemptor.
-            hold.cause == .preemption && self.snapshot.pods[hold.unit.pods[0]].waitsForCheckpoints
-                && self.state.areLocal(hold.pods) && self.preemptsByOwnRules(for: hold.unit)
-        }
+        // An exclusive domain is claimed with its gang's places, and would not follow them.
+        let mayMove: Bool =
+            !self.state.hasExclusiveOwners
+            && moving.allSatisfy { all[$0].cause == .preemption && self.preemptsByOwnRules(for: all[$0].unit) }
         let hasUnlisted: Bool = self.reservations.pods.contains {
             self.state.node(of: $0).map(nodes.contains) == true && !pods.contains($0)
         }
@@ -135,18 +141,29 @@ extension PlanningCycle {
                     own.contains { freed.contains($0.place.node) }
                 }
         }
-        return areServed && self.suitDistantPods(Array(places.joined()), insteadOf: booked, later) ? places : nil
+        return areServed ? places : nil
     }
 
-    /// Whether the reserved pods with affinity or spreads, which reach other nodes, still fit.
-    private mutating func suitDistantPods(_ places: Places, insteadOf booked: [Int], _ later: Reservations) -> Bool {
-        let distant: [Int] = later.pods.filter { !self.state.areLocal([$0]) }
-        return distant.isEmpty
-            || later.looking(at: &self.state) { state in
-                for pod in booked { state.release(pod) }
-                for (pod, place) in places { state.assume(pod, place) }
-                return distant.allSatisfy { state.stillFits($0) }
+    /// Whether the reserved pods with affinity or spreads, which reach other nodes, fit if the preemptors start in their order.
+    private mutating func suitDistantPods(_ moved: Places, in holds: [NodeHolds.Hold], _ eventual: Reservations) -> Bool
+    {
+        guard !self.state.areLocal(eventual.pods) else { return true }
+        let preemptors: [Int] = holds.filter { $0.cause == .preemption }.flatMap(\.pods)
+        let others: Set<Int> = Set(eventual.pods).subtracting(
+            self.holds.all.filter { $0.cause == .preemption }.flatMap(\.pods))
+        return eventual.looking(at: &self.state) { state in
+            var places: [Int: Candidate] = Dictionary(uniqueKeysWithValues: moved)
+            for pod in eventual.pods {
+                places[pod] = places[pod] ?? state.candidate(of: pod)
+                state.release(pod)
             }
+            return (preemptors + eventual.pods.filter(others.contains)).allSatisfy { pod in
+                guard let place = places[pod] else { return true }
+                guard state.areLocal([pod]) || state.fit(pod, on: place.node) != nil else { return false }
+                state.assume(pod, place)
+                return true
+            }
+        }
     }
 
     // MARK: Victims that no other preemptor should wait for
@@ -164,6 +181,18 @@ extension PlanningCycle {
         }.flatMap(\.awaited)
     }
 
+    private func waitsForCheckpoints(_ hold: NodeHolds.Hold) -> Bool {
+        self.snapshot.pods[hold.unit.pods[0]].waitsForCheckpoints
+    }
+
+    /// Those that first get time for a checkpoint. A service does not wait for that.
+    private func victimsWithNotice() -> [Int] {
+        self.holds.all.filter { hold in
+            hold.cause == .preemption && self.waitsForCheckpoints(hold)
+                && hold.awaited.contains { self.snapshot.pods[$0].stopCost.ownCause.usesNotice }
+        }.flatMap(\.awaited)
+    }
+
     /// The leaving pods that may stay much longer than these victims would, apart from a checkpoint notice. Any replica may,
     /// because a service can get an hour's warning.
     private func leavingPods(slowerThan victims: [Int]) -> [Int] {
@@ -176,16 +205,5 @@ extension PlanningCycle {
                 : pods[pod].replica != nil || Int64(pods[pod].stopCost.graceSeconds) > seconds
             return isSlow && !victims.contains(pod)
         }.sorted()
-    }
-}
-
-extension SolverState {
-    /// Whether a booked pod could be placed on its node now.
-    fileprivate mutating func stillFits(_ pod: Int) -> Bool {
-        guard let node = self.node(of: pod) else { return true }
-        let start: Checkpoint = self.checkpoint
-        defer { self.rollback(to: start) }
-        self.release(pod)
-        return self.fit(pod, on: node) != nil
     }
 }
