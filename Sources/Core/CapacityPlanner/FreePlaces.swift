@@ -36,11 +36,11 @@ struct FreePlaces {
         for (index, node) in offerings.map(\.template).enumerated() {
             let (ofAll, ofWorkers) = (gang.requiredAxes.map(node.domain), gang.allAxes.map(node.domain))
             let near: [TopologyDomain] = ofWorkers + [node.domain(on: .label("topology.kubernetes.io/zone"))]
-            func places(on isSuitable: ((NodeState) -> Bool)?) -> Places {
+            func places(like model: NodeState?) -> Places {
                 var places: Places = Places()
                 if node.knowsDomains(on: gang.allAxes) {
-                    places.near = Set(capacity.places(of: workers, in: [near], on: isSuitable).keys)
-                    places.all = capacity.places(of: workers, in: [near, ofWorkers], on: isSuitable)
+                    places.near = Set(capacity.places(of: workers, in: [near], like: model).keys)
+                    places.all = capacity.places(of: workers, in: [near, ofWorkers], like: model)
                 }
                 if node.knowsDomains(on: gang.requiredAxes) {
                     places.all.merge(capacity.places(of: others, in: [near, ofAll])) { $1 }
@@ -49,12 +49,12 @@ struct FreePlaces {
                 return places
             }
             let (anyModel, ownModel) = (Setting(near: near), Setting(near: near, product: node.gpuProduct ?? ""))
-            if known[anyModel] == nil { known[anyModel] = [places(on: nil)] }
+            if known[anyModel] == nil { known[anyModel] = [places(like: nil)] }
             if known[ownModel] == nil, var any = known[anyModel]?.first {
                 any.mixesModels = workers.compactMap { any.all[$0].flatMap(snapshot.nodeIndex) }.contains {
                     snapshot.nodes[$0].hasOtherModel(than: node)
                 }
-                known[ownModel] = any.mixesModels ? [places { !$0.hasOtherModel(than: node) }, any] : [any]
+                known[ownModel] = any.mixesModels ? [places(like: node), any] : [any]
             }
             self.byOffering[index] = known[ownModel]
         }

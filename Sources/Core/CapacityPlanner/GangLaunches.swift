@@ -63,15 +63,18 @@ struct GangLaunches {
             costs: available.offerings.map { Double($0.pricePerHourMicroUSD) },
             pools: (available.poolByOffering, available.headroom))
         let nodeCounts = NodeCounts(gang, shapes, in: snapshot)
+        var shapeByPod: [PodKey: Int] = [:]
+        for (index, shape) in shapes.enumerated() where !free.anywhere.isEmpty {
+            for pod in shape.pods { shapeByPod[snapshot.pods[pod].key] = index }
+        }
         let allowed: [Int] = available.offerings.indices.filter { available.allows($0, available.scope) }
         for (offering, places) in allowed.flatMap({ offering in free[offering].map { (offering, $0) } }) {
             var (missing, missingNear): ([Int], [Int]) = (problem.demand, problem.demand)
-            for (index, shape) in shapes.enumerated() where !places.all.isEmpty {
-                missing[index] -= shape.pods.count { places.all[snapshot.pods[$0].key] != nil }
+            if !places.all.isEmpty {
+                for shape in places.all.keys.compactMap({ shapeByPod[$0] }) { missing[shape] -= 1 }
+                for shape in places.near.compactMap({ shapeByPod[$0] }) { missingNear[shape] -= 1 }
                 // A launcher may be anywhere.
-                missingNear[index] =
-                    shape.pod.usesDevices
-                    ? shape.pods.count { !places.near.contains(snapshot.pods[$0].key) } : missing[index]
+                for index in shapes.indices where !shapes[index].pod.usesDevices { missingNear[index] = missing[index] }
             }
             guard let needed = problem.nodesNeeded(for: missing, on: offering), needed > 0 else { continue }
             let neededNear: Int? = missingNear == missing ? nil : problem.nodesNeeded(for: missingNear, on: offering)

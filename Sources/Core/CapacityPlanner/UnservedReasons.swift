@@ -22,8 +22,11 @@ struct UnservedReasons {
     mutating func noteFullPools(of pods: [Int], _ available: AvailableOfferings, _ snapshot: ClusterSnapshot) {
         let open = pods.filter { [nil, .offeringsExhausted].contains(self.reasons[$0]) && self.fullPools[$0] == nil }
         guard !open.isEmpty, available.offerings.indices.contains(where: available.isFull) else { return }
+        var known: [PodDemand: [FullPool]] = [:]
         for shape in DemandShape.shapes(of: open, in: snapshot) {
-            let pools = available.fullPools { CoverProblem.runs(shape.pod, on: $0.template) }
+            let demand: PodDemand = PodDemand(shape.pod)
+            let pools = known[demand] ?? available.fullPools { CoverProblem.runs(shape.pod, on: $0.template) }
+            known[demand] = pools
             if pools.contains(where: { $0.spendLimit != nil }) { self.note(shape.pods, .offeringsExhausted) }
             for pod in shape.pods where self.reasons[pod] != nil { self.fullPools[pod] = pools }
         }

@@ -145,7 +145,8 @@ extension PlanningCycle {
         let question: RecentFailures.Question? = self.question(.fitsLater, about: unit, on: nodes)
         let hasFailed: Bool = self.preemption.failures[question] != nil
         if hasFailed, !StateChecks.areEnabled { return false }
-        let fits: Bool = self.reservations.looking(at: &self.state, for: [unit.subject], on: nodes) {
+        let suitable: NodeBitset? = nodes ?? unit.singlePod.map { self.state.suitableNodes(of: $0) }
+        let fits: Bool = self.reservations.looking(at: &self.state, for: [unit.subject], on: suitable) {
             PreemptionSearch.fits(unit.subject, on: &$0, among: nodes)
         }
         precondition(!(fits && hasFailed), "a remembered failure is outdated")

@@ -8,15 +8,16 @@ package struct UnheldCapacity {
     private let trial: Trial
     private var cycle: PlanningCycle
     private var nodesByDomains: [[TopologyDomain]: NodeBitset] = [:]
+    private var nodesByModel: [NodeState.ModelName: NodeBitset] = [:]
 
     package init(_ trial: Trial) { (self.trial, self.cycle) = (trial, trial.cycleWithoutStarts()) }
 
     /// The nodes of those waiting members of one gang that fit, the largest first.
     ///
     /// - Parameter choices: A member takes a node that is in all domains of the first choice that has one.
-    /// - Parameter isSuitable: Nil if every node is.
+    /// - Parameter model: A node whose GPU model the nodes must have; nil if any will do.
     package mutating func places(
-        of members: [PodKey], in choices: [[TopologyDomain]], on isSuitable: ((NodeState) -> Bool)? = nil
+        of members: [PodKey], in choices: [[TopologyDomain]], like model: NodeState? = nil
     ) -> [PodKey: NodeName] {
         let snapshot: ClusterSnapshot = self.cycle.snapshot
         let pods: [Int] = members.compactMap(snapshot.podIndex).sorted {
@@ -24,8 +25,8 @@ package struct UnheldCapacity {
         }
         guard let first = pods.first else { return [:] }
         var sets: [NodeBitset] = choices.map { self.nodes(in: $0) }
-        if let isSuitable {
-            let suitable: NodeBitset = NodeBitset(capacity: snapshot.nodes.count) { isSuitable(snapshot.nodes[$0]) }
+        if let model {
+            let suitable: NodeBitset = self.nodes(like: model)
             for index in sets.indices { sets[index].formIntersection(suitable) }
         }
         let holds: (own: [Int], behind: [Int]) = self.bookedPods(yieldingTo: first)
@@ -82,6 +83,20 @@ package struct UnheldCapacity {
         return booked
     }
 
+    private mutating func nodes(like model: NodeState) -> NodeBitset {
+        if let known = self.nodesByModel[model.modelName] { return known }
+        let all: [NodeState] = self.cycle.snapshot.nodes
+        var differs: [NodeState.ModelName: Bool] = [:]
+        var nodes: NodeBitset = NodeBitset(capacity: all.count)
+        for (index, node) in all.enumerated() {
+            let name: NodeState.ModelName = node.modelName
+            if differs[name] == nil { differs[name] = node.hasOtherModel(than: model) }
+            if differs[name] == false { nodes.insert(index) }
+        }
+        self.nodesByModel[model.modelName] = nodes
+        return nodes
+    }
+
     private mutating func nodes(in domains: [TopologyDomain]) -> NodeBitset {
         if let known = self.nodesByDomains[domains] { return known }
         let all: [NodeState] = self.cycle.snapshot.nodes
@@ -90,5 +105,17 @@ package struct UnheldCapacity {
         }
         self.nodesByDomains[domains] = nodes
         return nodes
+    }
+}
+
+extension NodeState {
+    /// All that `hasOtherModel` reads.
+    fileprivate struct ModelName: Hashable {
+        let product: String?
+        let instanceType: String?
+    }
+
+    fileprivate var modelName: ModelName {
+        ModelName(product: self.gpuProduct, instanceType: self.labels["node.kubernetes.io/instance-type"])
     }
 }
