@@ -9,6 +9,18 @@ struct AnalysisPaceTests {
     private static let otherPod: Event = .podChanged(
         ObservedPod(state: .gpu("web", count: 0, on: "cpu"), uid: "web", version: 1, mechanism: .binding))
 
+    private static func arrival(_ name: String, count: Int = 8) -> Event {
+        .podChanged(ObservedPod(state: .gpu(name, count: count), uid: name, version: 1, mechanism: .binding))
+    }
+
+    private static func analyze(_ loop: inout ControlLoop, cpuMillis: Int, atMillis time: Int64) -> Analysis.Scope? {
+        guard let request = loop.takeAnalysisRequest(atMillis: time) else { return nil }
+        loop.receive(request.run())
+        _ = loop.step([.tick], atMillis: time)
+        loop.noteAnalysis(took: .milliseconds(cpuMillis), untilMillis: time)
+        return loop.analysisScope
+    }
+
     /// A loop whose analysis has ended at second 1, and which has then seen the event.
     private static func loop(
         after event: Event, cpuMillis: Int = 100, leads: Bool = true, isDryRun: Bool = false, hasWork: Bool = false
@@ -41,17 +53,39 @@ struct AnalysisPaceTests {
 
     @Test("does not hold up a new pod that needs a node, until such pods have used up 30 s of pauses")
     func arrivals() {
-        func arrival(_ name: String) -> Event {
-            .podChanged(ObservedPod(state: .gpu(name, count: 8), uid: name, version: 1, mechanism: .binding))
-        }
-        var loop: ControlLoop = Self.loop(after: arrival("first"), cpuMillis: 2000)
-        for name in ["second", "third", "fourth"] {
+        var loop: ControlLoop = Self.loop(after: Self.arrival("first"), cpuMillis: 20_000)
+        for name in ["second", "third", "fourth", "fifth"] {
             #expect(loop.nextAnalysisMillis ?? .max <= 1000)
-            _ = loop.drive([], atMillis: 1000)
-            loop.noteAnalysis(took: .seconds(2), untilMillis: 1000)
-            _ = loop.step([arrival(name)], atMillis: 1000)
+            #expect(Self.analyze(&loop, cpuMillis: 4000, atMillis: 1000) == .purchases)
+            _ = loop.step([Self.arrival(name)], atMillis: 1000)
         }
+        #expect(loop.nextAnalysisMillis == 3000)
+    }
+
+    @Test("of a slow analysis goes on after a pass for purchases, which does not replace it")
+    func wholeFollows() {
+        var loop: ControlLoop = Self.loop(after: Self.arrival("new"), cpuMillis: 2000)
+        #expect(Self.analyze(&loop, cpuMillis: 300, atMillis: 1300) == .purchases)
+        #expect(loop.published?.plan.pending.map(\.pod.name) == ["new"])
         #expect(loop.nextAnalysisMillis == 11_000)
+        #expect(Self.analyze(&loop, cpuMillis: 2000, atMillis: 11_000) == .whole)
+        #expect(loop.nextAnalysisMillis == nil)
+    }
+
+    @Test("is prolonged by a stream of new pods for at most 30 s")
+    func stream() {
+        var loop: ControlLoop = Self.loop(after: Self.newNode, cpuMillis: 2000)
+        let scopes = [1000, 30_999, 31_000, 31_001].map { (millis: Int64) in
+            _ = loop.step([Self.arrival("p\(millis)", count: 16)], atMillis: millis)
+            return Self.analyze(&loop, cpuMillis: 2000, atMillis: millis)
+        }
+        #expect(scopes == [.purchases, .purchases, .whole, .purchases])
+    }
+
+    @Test("needs no pass for purchases if a whole analysis is quick")
+    func quickAnalysis() {
+        var loop: ControlLoop = Self.loop(after: Self.arrival("new"), cpuMillis: 100)
+        #expect(Self.analyze(&loop, cpuMillis: 100, atMillis: 1000) == .whole)
     }
 
     @Test("is long on a standby until it leads, but not in a dry run")
@@ -92,8 +126,9 @@ struct AnalysisPaceTests {
         var world: CapacityWorld = CapacityWorld.bought(1, pods: [ConsolidationTests.pod("a", on: "m1")])
         func isPaused(afterMillis millis: Int64) -> Bool {
             var loop: ControlLoop = world.loop
-            loop.requestAnalysis()
             loop.noteAnalysis(took: .seconds(1), untilMillis: world.now + millis)
+            _ = loop.step([.tick], atMillis: world.now + millis)
+            loop.requestAnalysis()
             return loop.nextAnalysisMillis != .min
         }
         world.loop.noteAnalysis(took: .seconds(1), untilMillis: world.now)

@@ -37,6 +37,31 @@ struct LargeBacklogTests {
         #expect(self.world.loop.published?.newNodes.keys.map(\.name) == ["new"])
     }
 
+    @Test("a pass for purchases buys for a new pod, and leaves the victims of an old one to the whole analysis")
+    mutating func purchasePass() throws {
+        var (runs, old) = (Self.pod("runs", 12, on: "n"), Self.pod("old", 16))
+        (runs.state.labels, runs.version, old.state.priority, old.version) = (["app": "runs"], 2, 10, 2)
+        func budgets(allowing count: Int) -> Event {
+            .budgetsChanged([
+                DisruptionBudget(
+                    namespace: runs.state.key.namespace, name: "runs", selector: LabelSelector([]),
+                    disruptionsAllowed: count)
+            ])
+        }
+        self.world.apply([budgets(allowing: 0), .podChanged(runs), .podChanged(old)])
+        self.world.loop.noteAnalysis(took: .seconds(2), untilMillis: self.world.now)
+        self.world.holdsAnalyses = true
+        self.world.apply([budgets(allowing: 1), .podChanged(Self.pod("new", 8))])
+        let request = self.world.loop.takeAnalysisRequest(atMillis: self.world.now)
+        self.world.loop.receive(try #require(request).run())
+        self.world.apply(.tick)
+        #expect(self.world.loop.published?.newNodes.keys.map(\.name) == ["new"])
+        #expect(self.world.loop.published?.plan.preemptions.isEmpty == true && self.pending("old") != nil)
+        self.world.holdsAnalyses = false
+        self.world.apply(.tick)
+        #expect(self.world.actions.contains { if case .evict = $0.kind { true } else { false } })
+    }
+
     @Test("an old pod keeps its reason until an explanation renews it")
     mutating func renewal() throws {
         self.cordon()

@@ -64,7 +64,8 @@ extension Controller {
             await self.analyze()
             // CPU time, because waiting for a busy machine should not earn a pause too.
             let time = self.analysisThread.cpuTime - before
-            self.metrics.observe(.backgroundWork, ["analysis"], time.inSeconds)
+            self.metrics.observe(
+                .backgroundWork, [self.loop.analysisScope == .whole ? "analysis" : "purchases"], time.inSeconds)
             self.loop.noteAnalysis(took: time, untilMillis: self.nowMillis)
             self.analysisJob.task = nil
             self.analysisJob.readerWait.take()?.cancel()

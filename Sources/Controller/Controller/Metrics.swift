@@ -131,7 +131,7 @@ extension Metrics.Family {
         "berth_cycle_duration_seconds", .histogram, "Duration of one scheduling cycle: placing and verification")
     static let backgroundWork = Self(
         "berth_background_duration_seconds", .histogram, labels: ["work"],
-        "CPU time of slow work that runs beside the scheduling cycles: analysis, explanation, status")
+        "CPU time of slow work that runs beside the scheduling cycles: analysis, purchases, explanation, status")
     static let setAside = Self(
         "berth_workloads_set_aside_total", .counter,
         "Pods and gangs that a plan left pending, because the verifier refused their placement")

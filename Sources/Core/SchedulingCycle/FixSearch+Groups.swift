@@ -271,7 +271,7 @@ extension FixSearch {
     private func neededMembers(_ top: Int) -> [Int] {
         let (groups, pods) = (self.state.groups, self.snapshot.pods)
         let members = self.pending(top).map { (pod: $0, devices: pods[$0].deviceCount) }
-            .sorted { ($1.devices, $0.pod) < ($0.devices, $1.pod) }.map(\.pod)
+            .sorted { ($1.devices, pods[$0.pod].key) < ($0.devices, pods[$1.pod].key) }.map(\.pod)
         guard groups.childrenByGroup[top].isEmpty else { return members }
         let running = groups.pods(below: top).count { self.state.node(of: $0) != nil }
         return Array(members.prefix(max(1, groups.groups[top].minMember - running)))

@@ -103,7 +103,9 @@ extension FixSearch {
             nodes: nodes.map { self.snapshot.nodes[$0] } + added, pods: pods,
             groups: tops.flatMap(tree.subtree(of:)).map { tree.groups[$0] }, topology: self.snapshot.topology)
         self.stepsLeft -= Self.compileSteps * (snapshot.nodes.count + pods.count)
-        return Trial(search: FixSearch(state: SolverState(snapshot), rules: self.rules), pod: kept.count { $0 < pod })
+        return Trial(
+            search: FixSearch(state: SolverState(snapshot), rules: self.rules),
+            pod: kept.count { self.snapshot.pods[$0].key < self.snapshot.pods[pod].key })
     }
 
     /// The pod with the node and devices that it has in this search. A bound pod that has no node in this

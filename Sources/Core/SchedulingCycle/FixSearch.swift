@@ -216,8 +216,10 @@ struct FixSearch {
         let eligible = self.state.pods(on: node).filter { pod in
             pods[pod].node != nil && !pods[pod].isDaemonOrStaticPod && self.goesAlone(pod) && isEligible(pod)
         }
-        return eligible.map { (pods[$0].priority, pods[$0].deviceCount, -pods[$0].creationSeconds, pod: $0) }
-            .sorted(by: <).map(\.pod)
+        return eligible.map {
+            (pods[$0].priority, pods[$0].deviceCount, -pods[$0].creationSeconds, pods[$0].key, pod: $0)
+        }
+        .sorted(by: <).map(\.pod)
     }
 
     /// Whether the pod can be evicted without affecting a gang: it has no gang, or it is the only member of a gang
@@ -309,10 +311,8 @@ struct FixSearch {
         let pods = released.map { self.snapshot.pods[$0] }
         guard self.ledger.obstacle(to: pods, for: .advice) == nil else { return nil }
         var targets: [PodKey: NodeName] = [:]
-        let sizes = released.map {
-            (devices: self.deviceCount($0), cpu: self.snapshot.pods[$0].requests[.cpu], pod: $0)
-        }
-        for moved in sizes.sorted(by: { ($1.devices, $1.cpu, $0.pod) < ($0.devices, $0.cpu, $1.pod) }).map(\.pod) {
+        let sizes = zip(released, pods).map { (devices: $1.deviceCount, cpu: $1.requests[.cpu], key: $1.key, pod: $0) }
+        for moved in sizes.sorted(by: { ($1.devices, $1.cpu, $0.key) < ($0.devices, $0.cpu, $1.key) }).map(\.pod) {
             let own = self.snapshot.pods[moved].node.flatMap(self.snapshot.nodeIndex)
             let elsewhere = NodeBitset(capacity: self.state.nodeCount) { isAllowed($0) && $0 != own }
             guard let target = self.state.bestNode(for: moved, in: elsewhere) else { return nil }

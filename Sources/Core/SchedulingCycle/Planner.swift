@@ -22,8 +22,7 @@ public struct Planner: Sendable {
     /// - Throws: `RefusedPlan` if setting workloads aside does not lead to a valid plan. That is a bug in Berth; the
     ///   error contains the evidence.
     public func plan(_ snapshot: ClusterSnapshot, atSeconds now: Int64) throws(RefusedPlan) -> Plan {
-        var compiled = CompiledCluster()
-        return try self.plan(snapshot, on: &compiled, atSeconds: now)
+        try self.plan(SolverState(snapshot), atSeconds: now)
     }
 
     /// Like `plan(_:atSeconds:)` at an unknown time.
@@ -31,20 +30,11 @@ public struct Planner: Sendable {
 
     /// Like `plan(_:atSeconds:)`, for callers that plan repeatedly. Updates the compiled cluster of the previous cycle instead of
     /// building a new one.
-    ///
-    /// - Parameter changes: The difference from the previously planned snapshot; nil if unknown.
-    public func plan(
-        _ snapshot: ClusterSnapshot, on compiled: inout CompiledCluster, after changes: SnapshotChanges? = nil,
-        atSeconds now: Int64
+    package func plan(
+        _ snapshot: ClusterSnapshot, on compiled: inout CompiledCluster, atSeconds now: Int64
     ) throws(RefusedPlan) -> Plan {
-        try self.plan(compiled.facts(of: snapshot, after: changes), atSeconds: now)
-    }
-
-    /// Like `plan(_:on:after:atSeconds:)` at an unknown time.
-    public func plan(
-        _ snapshot: ClusterSnapshot, on compiled: inout CompiledCluster, after changes: SnapshotChanges? = nil
-    ) throws(RefusedPlan) -> Plan {
-        try self.plan(snapshot, on: &compiled, after: changes, atSeconds: 0)
+        compiled.prepare(for: snapshot, self.configuration.queue)
+        return try self.plan(compiled.state, memory: compiled.memory, atSeconds: now)
     }
 
     /// - Parameter memory: The counts that are known already.
@@ -99,10 +89,9 @@ public struct Planner: Sendable {
     }
 
     /// `unverifiedPlan` for callers that plan repeatedly.
-    public func unverifiedPlan(
-        _ snapshot: ClusterSnapshot, on compiled: inout CompiledCluster, after changes: SnapshotChanges? = nil
-    ) -> Plan {
-        self.unverifiedPlan(compiled.facts(of: snapshot, after: changes))
+    package func unverifiedPlan(_ snapshot: ClusterSnapshot, on compiled: inout CompiledCluster) -> Plan {
+        compiled.prepare(for: snapshot, self.configuration.queue)
+        return self.unverifiedPlan(compiled.state, memory: compiled.memory)
     }
 
     private func unverifiedPlan(

@@ -59,12 +59,12 @@ extension ControlLoop {
         do throws(RefusedPlan) {
             let planner = Planner(configuration: self.plannerConfiguration)
             let seconds = self.configuration.wallTime(at: now).seconds
-            outcome = PlanOutcome(try planner.plan(snapshot, on: &self.compiled, after: changes, atSeconds: seconds))
+            outcome = PlanOutcome(try planner.plan(snapshot, on: &self.compiled.wrappedValue, atSeconds: seconds))
         } catch {
             outcome = PlanOutcome(error)
         }
         self.carryOut(outcome, now)
-        let analysis: Analysis = self.analysis(of: outcome, snapshot, isNews: changes?.isEmpty != true, now)
+        let analysis: Analysis = self.analysis(of: outcome, snapshot, .whole, isNews: changes?.isEmpty != true, now)
         self.publish(analysis, now)
         let records = self.records(ofActionsFrom: asked, now)
         self.published?.decisions = records

@@ -72,11 +72,9 @@ public struct ControlLoop: Sendable {
     /// When `history` next forgets what no longer counts.
     var nextSweep: Instant = .min
     var kept = KeptSnapshot()
-    /// The planner's indexed form of the cluster of the last plan. The search for moves and the next cycle reuse it.
-    @Indirect var compiled = CompiledCluster()
-    /// The cluster of the last analysis, compiled for its trials and for those of the next.
-    var trialBase: Indirect<TrialBase> = Indirect(wrappedValue: TrialBase())
-    /// If the loop `worksInBackground`, its cycles use these five, and only the copy for an analysis fills `compiled`.
+    /// The cluster of the last plan of the whole cluster, compiled for its trials and for the next plan.
+    var compiled: Indirect<CompiledCluster> = Indirect(wrappedValue: CompiledCluster())
+    /// If the loop `worksInBackground`, its cycles use these five.
     var placer: Placer
     var analyses = Analyses()
     var analysisPace: AnalysisPace = AnalysisPace()

@@ -22,7 +22,8 @@ final class ClusterView: PodLocations, Sendable {
     let launches: NodeLaunches
     let interrupted: InterruptedNodes
     let placeholders: Placeholders
-    private let trialBase: Indirect<TrialBase>
+    /// In a survey, the cluster for which its plan was made.
+    let compiled: Indirect<CompiledCluster>
 
     init(of loop: borrowing ControlLoop, at now: Instant) {
         self.now = now
@@ -40,7 +41,7 @@ final class ClusterView: PodLocations, Sendable {
         self.launches = loop.launches
         self.interrupted = loop.interrupted
         self.placeholders = loop.placeholders
-        self.trialBase = loop.trialBase
+        self.compiled = loop.compiled
     }
 
     var poolView: PoolView { PoolView(cluster: self.cluster, templates: self.templates, now: self.now) }
@@ -66,7 +67,7 @@ final class ClusterView: PodLocations, Sendable {
         }
         return Trial(
             after: plan, of: snapshot, configuration, atSeconds: self.wallSeconds, slowNodes: slowNodes,
-            base: self.trialBase.wrappedValue)
+            base: self.compiled.wrappedValue)
     }
 
     /// Nodes that must get no new pods because they are interrupted or being scaled down. The watch may not show their

@@ -34,13 +34,13 @@ package struct MoveSearch {
     private static let lastSeconds: Int64 = 900
 
     /// - Parameters:
-    ///   - compiled: The cluster for which `plan` was made. Its pods are sorted, so a change gives none another position.
+    ///   - compiled: The cluster for which `plan` was made.
     ///   - avoidingSpot: The pods whose successors will avoid spot nodes.
     package init(
         _ compiled: CompiledCluster, after plan: Plan, avoidingSpot: some Sequence<PodKey>,
         _ configuration: PlannerConfiguration, atSeconds now: Int64
     ) {
-        var state: SolverState = compiled.state ?? .empty
+        var state: SolverState = compiled.state
         var avoiding: [PodState] = avoidingSpot.compactMap(state.snapshot.podIndex).map { state.snapshot.pods[$0] }
         for index in avoiding.indices { avoiding[index].constraints.avoidsSpot = true }
         state.update(pods: avoiding)
@@ -296,7 +296,7 @@ package struct MoveSearch {
     /// - Parameter limit: The most thousandths of a device that may move.
     private mutating func trial(_ need: Need, on nodes: NodeBitset, moving jobs: [[Int]], limit: Int) -> GangMove? {
         guard !jobs.isEmpty else { return nil }
-        let restarted: [PodState] = (need.pods + jobs.joined()).sorted().map { index in
+        let restarted: [PodState] = self.snapshot.inKeyOrder(need.pods + jobs.joined()).map { index in
             var pod = self.snapshot.pods[index]
             if pod.node != nil { pod.startAgain() }
             pod.nominatedNode = nil

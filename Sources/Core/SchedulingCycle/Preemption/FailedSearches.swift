@@ -28,6 +28,12 @@ struct FailedSearches: Sendable {
 }
 
 extension PlanningCycle {
+    /// See `PlannerConfiguration.restingPods`.
+    func isResting(_ unit: DemandUnit) -> Bool {
+        !self.configuration.restingPods.isEmpty
+            && unit.pods.allSatisfy { self.configuration.restingPods.contains(self.snapshot.pods[$0].key) }
+    }
+
     /// The victims that `find` returns, unless it has returned none for this unit in an earlier cycle.
     ///
     /// - Parameter nodes: Those that the unit may use; nil for all. Only a search on all nodes is remembered.
@@ -35,6 +41,7 @@ extension PlanningCycle {
         of unit: DemandUnit, on nodes: NodeBitset?, for purpose: FailedSearches.Purpose,
         _ find: (inout PlanningCycle) -> [VictimUnit]?
     ) -> [VictimUnit]? {
+        if self.isResting(unit) { return nil }
         guard self.configuration.detail == .decisions, nodes == nil,
             self.state.nodeCount >= FailedSearches.leastNodeCount
         else { return find(&self) }

@@ -163,9 +163,7 @@ extension PlanningCycle {
     private func entries(of queue: [Waiting]) -> [QueueEntry] {
         let all: [PodState] = self.snapshot.pods
         return queue.map { waiting in
-            var pods: [Int] = waiting.unit.pods
-            pods.removeAll { self.state.node(of: $0) != nil }
-            pods.sort()
+            let pods: [Int] = self.snapshot.inKeyOrder(waiting.unit.pods.filter { self.state.node(of: $0) == nil })
             let since = waiting.unit.ticket.sinceSeconds
             var entry = QueueEntry(
                 group: waiting.unit.group(in: self.state), pods: pods.map { all[$0].key },

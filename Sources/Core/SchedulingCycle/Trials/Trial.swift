@@ -19,7 +19,7 @@ package struct Trial: Sendable {
     private var reservations: [Reservation] = []
     private var turns: [PodKey: Int] = [:]
     private var owedOwners: Set<String> = []
-    private var base: TrialBase = TrialBase()
+    private var base: CompiledCluster = CompiledCluster()
     /// The nodes that were held for pods which have started since.
     package private(set) var releasedNodes: Set<NodeName> = []
 
@@ -37,7 +37,7 @@ package struct Trial: Sendable {
     /// - Parameter slowNodes: Nodes that may not become free in time, so that their preemptors still wait.
     package init(
         after plan: Plan, of snapshot: ClusterSnapshot, _ configuration: PlannerConfiguration, atSeconds now: Int64,
-        slowNodes: Set<NodeName> = [], base: TrialBase = TrialBase()
+        slowNodes: Set<NodeName> = [], base: CompiledCluster = CompiledCluster()
     ) {
         self.init(snapshot, configuration, atSeconds: now)
         self.base = base
@@ -96,22 +96,22 @@ package struct Trial: Sendable {
         self.pods.removeAll { $0.node.map(names.contains) ?? false }
     }
 
-    /// Closes the other nodes to these pods. Each changed node must be booked again, so those whose devices are in use stay
-    /// as they are.
+    /// Closes the other nodes to these pods. Each changed node must be booked again, so those that none of the pods could use
+    /// stay as they are.
     package mutating func keep(_ pods: [PodState], on open: Set<NodeName>) {
         var used: [NodeName: ResourceAmounts] = [:]
         for pod in self.pods where pod.usesDevices {
             if let node = pod.node { used[node, default: ResourceAmounts()].add(pod.requests) }
         }
-        let demands: Set<ResourceAmounts> = Set(pods.map(\.requests))
+        let examples: [PodState] = Array(Dictionary(pods.map { (PodDemand($0), $0) }) { $1 }.values)
         for (index, node) in self.nodes.enumerated() where !open.contains(node.name) {
-            func isShort(of request: ResourceAmounts.Entry) -> Bool {
-                // A DRA driver may serve a resource that the node does not list.
-                node.allocatable[request.name] > 0
-                    && (used[node.name]?[request.name] ?? 0) > node.allocatable[request.name] - request.amount
+            let held: ResourceAmounts = used[node.name] ?? ResourceAmounts()
+            func mayUse(_ pod: PodState) -> Bool {
+                pod.requests.entries.allSatisfy {
+                    held[$0.name] <= node.allocatable[$0.name] - $0.amount || pod.isReplaced($0.name, on: node)
+                } && pod.constraints.selects(node) && pod.constraints.untoleratedTaint(of: node) == nil
             }
-            guard !demands.allSatisfy({ $0.entries.contains(where: isShort) }) else { continue }
-            self.nodes[index].allocatable[.pods] = 0
+            if examples.contains(where: mayUse) { self.nodes[index].allocatable[.pods] = 0 }
         }
     }
 
@@ -126,6 +126,7 @@ package struct Trial: Sendable {
     package mutating func prepareForCopies() {
         let waiting: [PodKey] = self.pods.filter { $0.node == nil && $0.standIn == nil }.map(\.key)
         self.base.prepare(for: self.snapshot(withholding: Set(waiting)), self.configuration.queue)
+        self.base.prepareForTrials()
     }
 
     // MARK: Answers
@@ -165,7 +166,7 @@ package struct Trial: Sendable {
     }
 
     private func plan(detail: PlanDetail) throws(RefusedPlan) -> Plan {
-        let base: TrialBase = self.base(for: self.snapshot(withholding: self.withheld))
+        let base: CompiledCluster = self.base(for: self.snapshot(withholding: self.withheld))
         return try Planner(configuration: self.configuration(detail, withholding: self.withheld))
             .plan(base.state, memory: base.memory, atSeconds: self.nowSeconds)
     }
@@ -177,7 +178,7 @@ package struct Trial: Sendable {
             \.key)
         let snapshot: ClusterSnapshot = self.snapshot(withholding: Set(singles))
         let waiting: Set<PodKey> = Set(snapshot.pods.lazy.filter { $0.node == nil }.map(\.key))
-        let base: TrialBase = self.base(for: snapshot)
+        let base: CompiledCluster = self.base(for: snapshot)
         var cycle: PlanningCycle = PlanningCycle(
             deciding: Planner.prepared(base.state), self.configuration(.decisions, withholding: waiting),
             atSeconds: self.nowSeconds)
@@ -186,8 +187,8 @@ package struct Trial: Sendable {
         return cycle
     }
 
-    private func base(for snapshot: ClusterSnapshot) -> TrialBase {
-        var base: TrialBase = self.base
+    private func base(for snapshot: ClusterSnapshot) -> CompiledCluster {
+        var base: CompiledCluster = self.base
         base.update(to: snapshot, self.configuration.queue)
         return base
     }

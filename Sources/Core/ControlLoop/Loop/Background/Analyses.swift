@@ -2,7 +2,7 @@ import SchedulingCycle
 
 /// Knows whether an analysis is wanted, and which result is awaited.
 ///
-/// An analysis stays wanted until one that began after the last change has been published. So a lost result needs no
+/// An analysis stays wanted until a whole one that began after the last change has been published. So a lost result needs no
 /// timer: the caller simply takes another request.
 struct Analyses: Sendable {
     /// How often an analysis was asked for, and how often the cluster has changed.
@@ -12,15 +12,19 @@ struct Analyses: Sendable {
     }
 
     private var present = Counts()
-    /// The counts when the last published analysis was requested.
+    /// The counts when the last published whole analysis was requested.
     private var published = Counts()
+    /// The wishes when the last published analysis of any scope was requested.
+    private var answeredWishes: UInt64 = 0
     private var awaited: (number: UInt64, counts: Counts)?
     private var requestCount: UInt64 = 0
     @Indirect private var received: Analysis?
 
-    /// The largest reach of the changes since the last request.
+    /// The largest reach of the changes since the last request for a whole analysis.
     private(set) var reach: ChangeReach = .everything
-    /// What the last published analysis has left waiting.
+    /// That of the last request.
+    private(set) var scope: Analysis.Scope = .whole
+    /// What the last published whole analysis has left waiting.
     private(set) var waitingWork: WaitingWork = WaitingWork()
 
     /// Whether pods have come since the last request, and found no place. They wait for a purchase and for their reason.
@@ -29,6 +33,9 @@ struct Analyses: Sendable {
     mutating func note(_ reach: ChangeReach) { self.reach = max(self.reach, reach) }
 
     var isWanted: Bool { self.present.wishes > self.published.wishes }
+
+    /// Whether not even a pass for purchases has seen the last change.
+    var hasUnseenChange: Bool { self.present.wishes > self.answeredWishes }
 
     /// Whether the result of the last request is still missing. `reach` then lacks the changes before that request.
     var isAwaiting: Bool { self.awaited != nil }
@@ -42,10 +49,11 @@ struct Analyses: Sendable {
 
     /// Begins to wait for a new result, and no longer for an earlier one.
     ///
-    /// - Returns: The request's number, and whether the cluster has changed since the last published analysis.
-    mutating func request() -> (number: UInt64, isNews: Bool) {
+    /// - Returns: The request's number, and whether the cluster has changed since the last published whole analysis.
+    mutating func request(_ scope: Analysis.Scope) -> (number: UInt64, isNews: Bool) {
         self.requestCount += 1
-        (self.reach, self.hasArrivals) = (.nodesWithoutDevices, false)
+        (self.scope, self.hasArrivals) = (scope, false)
+        if scope == .whole { self.reach = .nodesWithoutDevices }
         self.awaited = (self.requestCount, self.present)
         return (self.requestCount, self.present.news > self.published.news)
     }
@@ -60,8 +68,8 @@ struct Analyses: Sendable {
     /// The received result, if it is still the awaited one. The caller publishes it.
     mutating func takeResult() -> Analysis? {
         guard let analysis = self.received.take(), let awaited, analysis.number == awaited.number else { return nil }
-        self.published = awaited.counts
-        self.waitingWork = analysis.waitingWork
+        if self.scope == .whole { (self.published, self.waitingWork) = (awaited.counts, analysis.waitingWork) }
+        self.answeredWishes = awaited.counts.wishes
         self.awaited = nil
         return analysis
     }

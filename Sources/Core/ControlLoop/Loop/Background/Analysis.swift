@@ -5,11 +5,18 @@ import SchedulingModel
 /// The slow half of a cycle: the plan of the whole cluster with its reasons and fixes, and the survey of what to buy,
 /// scale down and evict. It describes the cluster as it was when it was requested.
 package struct Analysis: Sendable {
+    package enum Scope: Sendable {
+        case whole
+        /// Leaves out the slow searches that no new pod waits for: for savings, for moves that make room, and for the
+        /// victims of `RestingWork`. All other decisions are those of a whole analysis.
+        case purchases
+    }
+
     /// The number of its request.
     var number: UInt64 = 0
     /// Empty unless the analysis ran in the background.
     var snapshotDigest = ""
-    /// Set only by a background analysis with detail `.reasons` and an accepted plan.
+    /// Set only by a whole background analysis with detail `.reasons` and an accepted plan.
     var waitingWork: WaitingWork = WaitingWork()
     /// Nil if the analysis has explained all pods itself.
     var carryover: Explanations.Carryover?
@@ -25,7 +32,7 @@ package struct Analysis: Sendable {
     let moveObstacles: [PodKey: MoveObstacle]
     let spares: Spares
     let precautions: Precautions
-    let trialBase: Indirect<TrialBase>
+    let compiled: Indirect<CompiledCluster>
 
     /// The report of this analysis.
     ///
@@ -59,7 +66,9 @@ package struct Analysis: Sendable {
 /// The computation of an `Analysis`. It holds its own copy of the loop, so it can run on any thread.
 package struct AnalysisRequest: Sendable {
     let number: UInt64
+    let scope: Analysis.Scope
     let loop: ControlLoop
+    let resting: RestingWork
     let isNews: Bool
     let time: Instant
 
@@ -79,24 +88,26 @@ package struct AnalysisRequest: Sendable {
             loop.explanations.shorten(
                 &configuration, for: snapshot, limit: loop.configuration.explainedPairLimit,
                 actsOnFixes: loop.cleanups.autoscaler != nil || !loop.bookings.requestByStandIn.isEmpty)
+            self.resting.shorten(&configuration)
         }
         var outcome: PlanOutcome
         do throws(RefusedPlan) {
-            outcome = PlanOutcome(
-                try Planner(configuration: configuration).plan(
-                    snapshot, on: &loop.compiled, atSeconds: seconds))
+            var plan: Plan = try Planner(configuration: configuration).plan(
+                snapshot, on: &loop.compiled.wrappedValue, atSeconds: seconds)
+            self.resting.repeatStarts(in: &plan, planned: configuration)
+            outcome = PlanOutcome(plan)
         } catch {
             outcome = PlanOutcome(error)
         }
         let isNews: Bool = self.isNews || changes?.isEmpty != true
-        var analysis = loop.analysis(of: outcome, snapshot, isNews: isNews, self.time)
+        var analysis = loop.analysis(of: outcome, snapshot, self.scope, isNews: isNews, self.time)
         if configuration.diagnosedPods != nil {
             analysis.carryover = Explanations.Carryover(
                 reasons: KnownReasons(in: outcome.plan, of: snapshot),
                 renewal: isNews ? renewal : nil)
         }
         analysis.number = self.number
-        if detail == .reasons, case .accepted = outcome.verdict {
+        if self.scope == .whole, detail == .reasons, case .accepted = outcome.verdict {
             let mayGetNodes: Bool = loop.managesNodes || loop.cleanups.autoscaler != nil
             analysis.waitingWork = WaitingWork(in: analysis, mayGetNodes: mayGetNodes)
         }

@@ -13,16 +13,25 @@ extension ControlLoop {
     package var nextAnalysisMillis: Int64? {
         guard self.wantsAnalysis else { return nil }
         if self.isPurchaseDue { return self.now.millis }
-        if self.analyses.hasArrivals, !self.isIdleStandby {
-            return self.analysisPace.arrivalPauseEnd.millis
-        }
+        if self.mayNeedPurchase { return self.analysisPace.arrivalPauseEnd.millis }
         let canWait: Bool = self.isIdleStandby || !self.analyses.isAwaiting && self.isAnalysisRoutine
-        return (canWait ? self.analysisPace.longPauseEnd : self.analysisPace.pauseEnd).millis
+        let end: Instant = canWait ? self.analysisPace.longPauseEnd : self.analysisPace.pauseEnd
+        // A slow analysis would still run when the gathered pods are due.
+        return max(end, self.analysisPace.isSlow ? self.purchasing.times.batchEnd ?? .min : .min).millis
     }
+
+    /// Whether new pods wait, or anything has changed while an interrupted node is being replaced.
+    private var mayNeedPurchase: Bool {
+        self.analyses.hasArrivals && !self.isIdleStandby
+            || self.analysisPace.isHurried(self.now) && self.analyses.hasUnseenChange
+    }
+
+    /// That of the last request.
+    package var analysisScope: Analysis.Scope { self.analyses.scope }
 
     /// Begins the pause after an analysis that has used this much CPU time.
     package mutating func noteAnalysis(took duration: Duration, untilMillis end: Int64) {
-        self.analysisPace.took(duration, until: Instant(millis: end))
+        self.analysisPace.took(duration, for: self.analyses.scope, until: Instant(millis: end))
     }
 
     /// Ends the long pause for a reader of the report, if work may be waiting. The usual pause is never cut short.
@@ -72,14 +81,19 @@ extension ControlLoop {
     /// Nil unless `wantsAnalysis`.
     package mutating func takeAnalysisRequest(atMillis time: Int64) -> AnalysisRequest? {
         guard self.wantsAnalysis else { return nil }
-        let (number, isNews) = self.analyses.request()
+        let scope: Analysis.Scope =
+            self.isPurchaseDue || self.mayNeedPurchase
+            ? self.analysisPace.scopeForPurchase(at: Instant(millis: time)) : .whole
+        let (number, isNews) = self.analyses.request(scope)
         var view = self
         // What the copy does not hold need not be copied when this loop changes it.
         view.placer = Placer(configuration: self.configuration.planner)
         view.published = nil
         view.advanceClock(toMillis: time)
+        let resting: RestingWork =
+            scope == .purchases ? RestingWork(in: self.published?.plan ?? Plan(), self.placer) : RestingWork()
         return AnalysisRequest(
-            number: number, loop: view, isNews: isNews, time: view.lastMillis)
+            number: number, scope: scope, loop: view, resting: resting, isNews: isNews, time: view.lastMillis)
     }
 
     /// When the next explanation of a large backlog may begin, which may be in the past. Nil if none is wanted.

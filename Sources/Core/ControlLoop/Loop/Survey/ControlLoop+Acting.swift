@@ -24,7 +24,7 @@ extension ControlLoop {
         if self.precautions.adopt(analysis.precautions, after: analysis.outcome.plan, hasProbation: hasProbation) {
             self.outbox.requestCycle()
         }
-        self.trialBase = analysis.trialBase
+        self.compiled = analysis.compiled
         self.impairedGangs.keep(analysis.impairedGangs, asOf: analysis.time)
     }
 

@@ -11,14 +11,12 @@ extension ControlLoop {
 
     /// - Parameter isNews: Whether the cluster may have changed since the last analysis that was published.
     mutating func analysis(
-        of outcome: PlanOutcome, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Instant
+        of outcome: PlanOutcome, _ snapshot: ClusterSnapshot, _ scope: Analysis.Scope, isNews: Bool, _ now: Instant
     ) -> Analysis {
         var survey: CapacitySurvey?
         if case .accepted = outcome.verdict {
-            if self.managesNodes {
-                self.trialBase.wrappedValue.prepare(for: snapshot, self.configuration.planner.queue)
-            }
-            survey = self.surveyCapacity(outcome.plan, snapshot, isNews: isNews, now)
+            if self.managesNodes { self.compiled.wrappedValue.prepareForTrials() }
+            survey = self.surveyCapacity(outcome.plan, snapshot, scope, isNews: isNews, now)
         }
         return Analysis(
             time: now, snapshot: snapshot, outcome: outcome, survey: survey,
@@ -26,7 +24,7 @@ extension ControlLoop {
             impairedGangs: self.impairedGangs.find(on: self.health.unhealthyNodes, outcome.plan, self.view),
             anchors: self.view.anchors,
             moveObstacles: self.configuration.planner.searchesFixes ? MoveCandidates(self.view).obstacles() : [:],
-            spares: self.holds.spares, precautions: self.precautions, trialBase: self.trialBase)
+            spares: self.holds.spares, precautions: self.precautions, compiled: self.compiled)
     }
 
     /// Works out what to buy, scale down and evict. It may run on another thread, on a copy of the loop.
@@ -35,25 +33,28 @@ extension ControlLoop {
     ///   - plan: The accepted plan for `snapshot`.
     ///   - isNews: Whether the cluster may have changed since the last survey that the loop acted on.
     /// - Complexity: Several plans for the whole cluster.
-    func surveyCapacity(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Instant) -> CapacitySurvey {
+    func surveyCapacity(
+        _ plan: Plan, _ snapshot: ClusterSnapshot, _ scope: Analysis.Scope, isNews: Bool, _ now: Instant
+    ) -> CapacitySurvey {
         let view = self.view(at: now)
         guard self.isLeader else {
             var decision = self.previewPurchases(plan, snapshot, now)
             if self.configuration.isDryRun {
                 var moves: MovesForGangs = self.methods.forGangs
                 decision.gangMove = moves.survey(
-                    plan, snapshot, on: self.compiled, bought: decision, isNews: true, view)
+                    plan, snapshot, bought: decision, isNews: true, view)
             }
             return CapacitySurvey(decision: decision)
         }
-        var searchedGangs = self.methods.forGangs.delayedGangs(now)
+        var searchedGangs: [PodGroupKey] = scope == .whole ? self.methods.forGangs.delayedGangs(now) : []
         var draft = Draft(loop: self)
         draft.loop.lastMillis = now
         var decision = CapacityDecision()
         do throws(RefusedPlan) {
-            decision = try draft.survey(plan, snapshot, isNews: isNews)
-            if let move = draft.loop.methods.forGangs.survey(
-                plan, snapshot, on: self.compiled, bought: decision, isNews: isNews, draft.view)
+            decision = try draft.survey(plan, snapshot, scope, isNews: isNews)
+            if scope == .whole,
+                let move = draft.loop.methods.forGangs.survey(
+                    plan, snapshot, bought: decision, isNews: isNews, draft.view)
             {
                 let places = move.steps.map { Assignment(pod: $0.pod, node: $0.to) }
                 draft.add([.move(Move(purpose: .gang, places: places, room: move))])
@@ -108,7 +109,7 @@ private struct Draft {
 
     /// Runs the parts in their order.
     mutating func survey(
-        _ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool
+        _ plan: Plan, _ snapshot: ClusterSnapshot, _ scope: Analysis.Scope, isNews: Bool
     ) throws(RefusedPlan) -> CapacityDecision {
         // 1. Free the capacity that is held without use.
         let restarts: [Proposal] = self.loop.recovery.survey(plan, snapshot, isNews: isNews, self.view)
@@ -189,7 +190,7 @@ private struct Draft {
         self.add(outlook.servedGangs(self.view).map(Proposal.moveGang))
         let reserved = outlook.nodesForRunningPods(self.view).union(promised).union(
             moves.flatMap(\.places).map(\.node))
-        if self.loop.configuration.searchesSavings {
+        if scope == .whole, self.loop.configuration.searchesSavings {
             let isBuying = purchases?.purchases.isEmpty == false
             self.add(
                 try self.loop.methods.emptying.survey(plan, snapshot, besides: reserved, isBuying: isBuying, self.view))

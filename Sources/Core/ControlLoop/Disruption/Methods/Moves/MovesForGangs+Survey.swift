@@ -9,11 +9,10 @@ extension MovesForGangs {
     /// The move for the first gang that one helps: of those that would start spread, then of the queue's next `turns`.
     ///
     /// - Parameters:
-    ///   - compiled: The snapshot, as the planner has compiled it for the plan.
     ///   - bought: What this survey has decided to buy. A gang for which nodes are bought moves no pods.
     ///   - isNews: Whether the cluster may have changed since the last survey.
     mutating func survey(
-        _ plan: Plan, _ snapshot: ClusterSnapshot, on compiled: CompiledCluster, bought: CapacityDecision,
+        _ plan: Plan, _ snapshot: ClusterSnapshot, bought: CapacityDecision,
         isNews: Bool, _ view: ClusterView
     ) -> GangMove? {
         var turns: SearchTurns = exchange(&self.turns, with: SearchTurns())
@@ -30,7 +29,8 @@ extension MovesForGangs {
             spread.map { ($0, nil) } + turns.take(from: queue, isNews: isNews).map { ($0.gangForMoves, $0) }
         self.turns = turns
         var search = MoveSearch(
-            compiled, after: plan, avoidingSpot: view.podsLeavingSpot(among: snapshot.pods), view.configuration.planner,
+            view.compiled.wrappedValue, after: plan, avoidingSpot: view.podsLeavingSpot(among: snapshot.pods),
+            view.configuration.planner,
             atSeconds: view.wallSeconds)
         let candidates = MoveCandidates(view)
         for (gang, waiting) in gangs {

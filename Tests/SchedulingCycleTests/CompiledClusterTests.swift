@@ -1,0 +1,65 @@
+import SchedulingCycle
+import SchedulingModel
+import TestSupport
+import Testing
+
+@Suite("A plan that starts from a compiled cluster")
+struct CompiledClusterTests {
+    /// Any of a few nodes and pods, so that two clusters share some, and differ in the size or place of others.
+    private static func cluster(_ random: inout SeededGenerator) -> ClusterSnapshot {
+        let names = (0..<8).map { "n\($0)" }.filter { _ in random.int(in: 0...3) > 0 }
+        let nodes = names.map { NodeState.gpu($0, count: random.int(in: 0...5) > 0 ? 8 : 4) }
+        var pods = names.filter { _ in random.int(in: 0...1) > 0 }.map {
+            PodState.gpu("on-\($0)", count: random.int(in: 1...4), on: $0)
+        }
+        for index in 0..<10 where random.int(in: 0...2) > 0 {
+            pods.append(.gpu("p\(index)", count: random.int(in: 1...6), group: index < 3 ? "gang" : nil))
+        }
+        let gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "gang"), minMember: random.int(in: 1...3))
+        return ClusterSnapshot(nodes: nodes, pods: pods, groups: [gang])
+    }
+
+    @Test(
+        "decides in a trial as one that compiles its own cluster, whatever the base has seen before",
+        arguments: 0..<20 as Range<UInt64>)
+    func sameAnswers(seed: UInt64) throws {
+        var (random, base) = (SeededGenerator(seed: seed), CompiledCluster())
+        let configuration = PlannerConfiguration()
+        for _ in 0..<5 {
+            _ = try Planner(configuration: configuration).plan(Self.cluster(&random), on: &base, atSeconds: 0)
+            let snapshot = Self.cluster(&random)
+            let trial = try Trial(after: Plan(), of: snapshot, configuration, atSeconds: 0, base: base).plan()
+            #expect(try trial == Trial(snapshot, configuration, atSeconds: 0).plan())
+        }
+    }
+
+    /// Many pods are equal but for their names, so that their order in the compiled cluster could break a tie.
+    private static func busyCluster(_ random: inout SeededGenerator) -> QueuedCluster {
+        var cluster = QueuedCluster(nodes: 4)
+        cluster.policy.guarantees = ["ml": 16, "other": 8]
+        for index in 0..<16 where random.int(in: 0...4) > 0 {
+            cluster.run("r\(index)", 2, on: "n\(index % 4)", of: index % 3 == 0 ? "other" : "ml") {
+                ($0.stopCost.hasConsent, $0.runTime.estimateSeconds) = (true, 7200)
+            }
+        }
+        for index in 0..<6 where random.int(in: 0...1) > 0 {
+            let priority = Int32(random.int(in: 0...1))
+            cluster.wait("w\(index)", random.pick([2, 4, 8]), hours: 1) { $0.priority = priority }
+        }
+        if random.int(in: 0...2) > 0 { cluster.gang("gang", nodes: random.int(in: 2...5), hours: 2) }
+        return cluster
+    }
+
+    @Test("has the same victims, reasons, fixes and starts as a fresh one", arguments: 0..<20 as Range<UInt64>)
+    func sameReport(seed: UInt64) throws {
+        var (random, compiled) = (SeededGenerator(seed: seed), CompiledCluster())
+        for _ in 0..<6 {
+            let cluster = Self.busyCluster(&random)
+            var configuration = PlannerConfiguration()
+            (configuration.preempts, configuration.queue) = (seed % 2 == 0, cluster.policy)
+            let planner = Planner(configuration: configuration)
+            let kept = try planner.plan(cluster.snapshot, on: &compiled, atSeconds: QueuedCluster.now)
+            #expect(try kept == planner.plan(cluster.snapshot, atSeconds: QueuedCluster.now))
+        }
+    }
+}
