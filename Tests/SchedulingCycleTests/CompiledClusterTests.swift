@@ -33,6 +33,26 @@ struct CompiledClusterTests {
         }
     }
 
+    @Test("keeps a gang's ring in the order of its subgroups' names, after other groups have ended")
+    func ring() throws {
+        func key(_ name: String) -> PodGroupKey { PodGroupKey(namespace: "ml", name: name) }
+        let leaves = ["a", "b", "c", "d"].map { "gang-\($0)" }
+        var nodes = leaves.map { NodeState.gpu($0, count: 8) }
+        for index in nodes.indices { nodes[index].topologyPath = [index % 3 == 0 ? "one" : "two"] }
+        let pods = leaves.map { PodState.gpu($0, count: 8, on: $0 == "gang-d" ? nil : $0, group: $0) }
+        var groups = leaves.map { PodGroup(key: key($0), minMember: 1) }
+        for index in groups.indices { groups[index].parent = key("gang") }
+        groups.append(PodGroup(key: key("gang"), minMember: 4))
+        var compiled = CompiledCluster()
+        for ended in [["a", "b"], []] {
+            let snapshot = ClusterSnapshot(
+                nodes: nodes, pods: pods, groups: groups + ended.map { PodGroup(key: key($0), minMember: 1) },
+                topology: Topology(levels: [TopologyLevel(name: "rack", labelKey: "rack")]))
+            let plan = try Planner().plan(snapshot, on: &compiled, atSeconds: 0)
+            #expect(plan.setAside.isEmpty && plan.groups.map(\.crossDomainHops) == [2])
+        }
+    }
+
     /// Many pods are equal but for their names, so that their order in the compiled cluster could break a tie.
     private static func busyCluster(_ random: inout SeededGenerator) -> QueuedCluster {
         var cluster = QueuedCluster(nodes: 4)

@@ -58,7 +58,7 @@ extension FixSearch {
     }
 
     private mutating func groupTermination(_ top: Int) -> Fix? {
-        let leaving = self.state.terminatingPods()
+        let leaving = self.snapshot.inKeyOrder(self.state.terminatingPods())
         guard !leaving.isEmpty, let needed = self.smallestRelease(leaving, lettingIn: top) else { return nil }
         return .waitForTermination(pods: self.keys(needed), nodes: self.nodes(of: needed))
     }

@@ -34,7 +34,12 @@ public struct Planner: Sendable {
         _ snapshot: ClusterSnapshot, on compiled: inout CompiledCluster, atSeconds now: Int64
     ) throws(RefusedPlan) -> Plan {
         compiled.prepare(for: snapshot, self.configuration.queue)
-        return try self.plan(compiled.state, memory: compiled.memory, atSeconds: now)
+        let plan: Plan = try self.plan(compiled.state, memory: compiled.memory, atSeconds: now)
+        if StateChecks.areEnabled {
+            let fresh: Plan = try self.plan(SolverState(snapshot.withFixedSlots), atSeconds: now)
+            precondition(plan == fresh, "a plan depends on what the compiled cluster has seen before")
+        }
+        return plan
     }
 
     /// - Parameter memory: The counts that are known already.
@@ -42,10 +47,14 @@ public struct Planner: Sendable {
         _ facts: SolverState, memory: QueueMemory = QueueMemory(), atSeconds now: Int64
     ) throws(RefusedPlan) -> Plan {
         let facts = Self.prepared(facts)
-        let verifier = PlacementVerifier(snapshot: facts.snapshot)
+        // The checks of a report read the pods in key order.
+        let needsOrder: Bool = self.configuration.isReported && facts.snapshot.hasFixedSlots
+        let verifier = PlacementVerifier(snapshot: needsOrder ? facts.snapshot.withFixedSlots : facts.snapshot)
+        // Nothing carries out the reservations of a trial, and each check of them reads all pods.
+        let checksReservations: Bool = self.configuration.trial == nil || StateChecks.areEnabled
         return try self.plan(facts, memory: memory, atSeconds: now) { plan in
             (self.configuration.isReported ? verifier.violations(in: plan) : verifier.violations(ofDecisionsIn: plan))
-                + verifier.violations(ofReservationsIn: plan, atSeconds: now)
+                + (checksReservations ? verifier.violations(ofReservationsIn: plan, atSeconds: now) : [])
         }
     }
 

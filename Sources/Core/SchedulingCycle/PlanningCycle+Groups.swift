@@ -66,10 +66,14 @@ extension PlanningCycle {
     private func ring(_ placed: [Int], _ ranks: inout MemberRanks) -> [Int] {
         let withDevices = placed.filter { self.snapshot.pods[$0].deviceCount > 0 }
         return (withDevices.isEmpty ? placed : withDevices)
-            .map {
-                (leaf: self.state.groups.leafByPod[$0], rank: ranks.rank(of: $0, in: self.snapshot) ?? .max, pod: $0)
+            .map { pod in
+                let state: PodState = self.snapshot.pods[pod]
+                return (
+                    order: (state.group?.name ?? "", ranks.rank(of: pod, in: self.snapshot) ?? .max, state.key),
+                    pod: pod
+                )
             }
-            .sorted { ($0.leaf, $0.rank, $0.pod) < ($1.leaf, $1.rank, $1.pod) }.map(\.pod)
+            .sorted { $0.order < $1.order }.map(\.pod)
     }
 
     /// The narrowest axis on which the pods share one domain: node, NVLink domain, levels from narrow to wide.
