@@ -56,10 +56,10 @@ struct AnalysisPaceTests {
         var loop: ControlLoop = Self.loop(after: Self.arrival("first"), cpuMillis: 20_000)
         for name in ["second", "third", "fourth", "fifth"] {
             #expect(loop.nextAnalysisMillis ?? .max <= 1000)
-            #expect(Self.analyze(&loop, cpuMillis: 4000, atMillis: 1000) == .purchases)
+            #expect(Self.analyze(&loop, cpuMillis: 3000, atMillis: 1000) == .purchases)
             _ = loop.step([Self.arrival(name)], atMillis: 1000)
         }
-        #expect(loop.nextAnalysisMillis == 3000)
+        #expect(loop.nextAnalysisMillis == 7000)
     }
 
     @Test("of a slow analysis goes on after a pass for purchases, which does not replace it")
@@ -80,6 +80,20 @@ struct AnalysisPaceTests {
             return Self.analyze(&loop, cpuMillis: 2000, atMillis: millis)
         }
         #expect(scopes == [.purchases, .purchases, .whole, .purchases])
+    }
+
+    @Test("leaves gathered pods to a pass for purchases, also if its timer comes before the loop's")
+    func gatheredPods() {
+        var configuration = CapacityWorld.configuration()
+        configuration.purchaseDelayMillis = 2000
+        var world = CapacityWorld(pods: [], configuration: configuration)
+        world.loop.noteAnalysis(took: .seconds(2), untilMillis: -60_000)
+        world.holdsAnalyses = true
+        world.apply(Self.arrival("new"))
+        #expect(Self.analyze(&world.loop, cpuMillis: 300, atMillis: 0) == .purchases)
+        #expect(world.loop.nextAnalysisMillis == 400 && world.loop.published?.newNodes.isEmpty == true)
+        #expect(Self.analyze(&world.loop, cpuMillis: 300, atMillis: 400) == .purchases)
+        #expect(world.loop.published?.newNodes.count == 1)
     }
 
     @Test("needs no pass for purchases if a whole analysis is quick")

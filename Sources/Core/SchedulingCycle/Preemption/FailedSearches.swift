@@ -29,7 +29,7 @@ struct FailedSearches: Sendable {
 
 extension PlanningCycle {
     /// See `PlannerConfiguration.restingPods`.
-    func isResting(_ unit: DemandUnit) -> Bool {
+    private func isResting(_ unit: DemandUnit) -> Bool {
         !self.configuration.restingPods.isEmpty
             && unit.pods.allSatisfy { self.configuration.restingPods.contains(self.snapshot.pods[$0].key) }
     }
@@ -41,7 +41,8 @@ extension PlanningCycle {
         of unit: DemandUnit, on nodes: NodeBitset?, for purpose: FailedSearches.Purpose,
         _ find: (inout PlanningCycle) -> [VictimUnit]?
     ) -> [VictimUnit]? {
-        if self.isResting(unit) { return nil }
+        // A take-back that is not due yet only tells the expected start.
+        if self.isResting(unit), purpose == .preemption || self.isTakeBackDue(for: unit) { return nil }
         guard self.configuration.detail == .decisions, nodes == nil,
             self.state.nodeCount >= FailedSearches.leastNodeCount
         else { return find(&self) }

@@ -8,7 +8,7 @@ package struct Analysis: Sendable {
     package enum Scope: Sendable {
         case whole
         /// Leaves out the slow searches that no new pod waits for: for savings, for moves that make room, and for the
-        /// victims of `RestingWork`. All other decisions are those of a whole analysis.
+        /// victims of a large backlog that had none before. All other decisions are those of a whole analysis.
         case purchases
     }
 
@@ -29,7 +29,8 @@ package struct Analysis: Sendable {
     let unbound: Set<PodKey>
     let impairedGangs: [ImpairedGang]
     let anchors: Set<PodKey>
-    let moveObstacles: [PodKey: MoveObstacle]
+    /// Nil if they were not looked for.
+    let moveObstacles: [PodKey: MoveObstacle]?
     let spares: Spares
     let precautions: Precautions
     let compiled: Indirect<CompiledCluster>
@@ -51,7 +52,6 @@ package struct Analysis: Sendable {
         published.wallSeconds = view.configuration.wallTime(at: self.time).seconds
         published.impairedGangs = self.impairedGangs
         published.launchFailures = capacity.launchFailures
-        published.moveObstacles = self.moveObstacles
         published.anchors = self.anchors
         published.podsWithoutDestination = capacity.podsWithoutDestination
         published.unownedEmptyNodes = capacity.unownedEmptyNodes
@@ -68,7 +68,8 @@ package struct AnalysisRequest: Sendable {
     let number: UInt64
     let scope: Analysis.Scope
     let loop: ControlLoop
-    let resting: RestingWork
+    /// See `PlannerConfiguration.restingPods`.
+    let restingPods: Set<PodKey>
     let isNews: Bool
     let time: Instant
 
@@ -88,14 +89,14 @@ package struct AnalysisRequest: Sendable {
             loop.explanations.shorten(
                 &configuration, for: snapshot, limit: loop.configuration.explainedPairLimit,
                 actsOnFixes: loop.cleanups.autoscaler != nil || !loop.bookings.requestByStandIn.isEmpty)
-            self.resting.shorten(&configuration)
+            // Without its search for victims, another pod would lose the fix that names a budget.
+            configuration.restingPods = self.restingPods.intersection(configuration.knownReasons.keys)
         }
         var outcome: PlanOutcome
         do throws(RefusedPlan) {
-            var plan: Plan = try Planner(configuration: configuration).plan(
-                snapshot, on: &loop.compiled.wrappedValue, atSeconds: seconds)
-            self.resting.repeatStarts(in: &plan, planned: configuration)
-            outcome = PlanOutcome(plan)
+            outcome = PlanOutcome(
+                try Planner(configuration: configuration).plan(
+                    snapshot, on: &loop.compiled.wrappedValue, atSeconds: seconds))
         } catch {
             outcome = PlanOutcome(error)
         }

@@ -31,7 +31,7 @@ struct AnalysisPace: Sendable {
         case .purchases: self.postponedSince = self.postponedSince ?? end
         }
         guard scope == .purchases || !self.isSlow, !self.isHurried(end) else { return }
-        self.arrivalPauseEnd = min(max(self.arrivalPauseEnd, end + -Self.creditMillis), end) + pause(atLeast: 2)
+        self.arrivalPauseEnd = min(max(self.arrivalPauseEnd, end + -Self.creditMillis), end) + pause(atLeast: 3)
     }
 
     /// The scope of an analysis that a purchase waits for. A stream of new pods postpones the whole one only for a while.

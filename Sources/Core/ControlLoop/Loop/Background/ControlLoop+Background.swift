@@ -67,9 +67,11 @@ extension ControlLoop {
     }
 
     /// Whether pods have been gathered for a purchase, which now waits only for the analysis.
-    package var isPurchaseDue: Bool {
+    package var isPurchaseDue: Bool { self.isPurchaseDue(at: self.now) }
+
+    private func isPurchaseDue(at time: Instant) -> Bool {
         // A survey may end before it looks at purchases, so any later one counts.
-        guard let end = self.purchasing.times.batchEnd, end <= self.now else { return false }
+        guard let end = self.purchasing.times.batchEnd, end <= time else { return false }
         return self.published?.atMillis ?? .min < end.millis
     }
 
@@ -81,19 +83,30 @@ extension ControlLoop {
     /// Nil unless `wantsAnalysis`.
     package mutating func takeAnalysisRequest(atMillis time: Int64) -> AnalysisRequest? {
         guard self.wantsAnalysis else { return nil }
-        let scope: Analysis.Scope =
-            self.isPurchaseDue || self.mayNeedPurchase
-            ? self.analysisPace.scopeForPurchase(at: Instant(millis: time)) : .whole
+        let scope: Analysis.Scope = self.scope(at: max(self.now, Instant(millis: time)))
         let (number, isNews) = self.analyses.request(scope)
         var view = self
         // What the copy does not hold need not be copied when this loop changes it.
         view.placer = Placer(configuration: self.configuration.planner)
         view.published = nil
         view.advanceClock(toMillis: time)
-        let resting: RestingWork =
-            scope == .purchases ? RestingWork(in: self.published?.plan ?? Plan(), self.placer) : RestingWork()
         return AnalysisRequest(
-            number: number, scope: scope, loop: view, resting: resting, isNews: isNews, time: view.lastMillis)
+            number: number, scope: scope, loop: view, restingPods: scope == .purchases ? self.restingPods : [],
+            isNews: isNews, time: view.lastMillis)
+    }
+
+    private func scope(at time: Instant) -> Analysis.Scope {
+        // A gang that waits for the search for moves keeps its GPUs idle.
+        guard self.isPurchaseDue(at: time) || self.mayNeedPurchase, self.methods.forGangs.delayedGangs(time).isEmpty
+        else { return .whole }
+        return self.analysisPace.scopeForPurchase(at: time)
+    }
+
+    /// The pods for which the last analysis has found neither a place nor victims, and the placer has not either since.
+    private var restingPods: Set<PodKey> {
+        guard let plan = self.published?.plan else { return [] }
+        let hopeful: [PodKey] = plan.deferredPreemptors + plan.preemptions.flatMap(\.reservations).map(\.pod)
+        return Set(plan.pending.map(\.pod).filter(self.placer.hasNoPlace)).subtracting(hopeful)
     }
 
     /// When the next explanation of a large backlog may begin, which may be in the past. Nil if none is wanted.

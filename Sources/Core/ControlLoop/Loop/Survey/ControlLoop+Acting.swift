@@ -15,10 +15,12 @@ extension ControlLoop {
         }
         let view: ClusterView = self.view
         self.noteWaits(after: capacity, raising: prices, analysis.outcome.plan, view)
+        let obstacles: [PodKey: MoveObstacle]? = analysis.moveObstacles ?? self.published?.moveObstacles
         self.published = analysis.published(
             self.recovery.addingStuckPods(analysis.outcome.plan, analysis.snapshot, view), cycle: self.cycleCount,
             capacity,
             moves: self.disruptions.rooms.map(\.move), view)
+        self.published?.moveObstacles = obstacles ?? [:]
         if exchange(&self.holds.spares, with: analysis.spares) != analysis.spares { self.outbox.requestCycle() }
         let hasProbation: Bool = self.health.hasProbation
         if self.precautions.adopt(analysis.precautions, after: analysis.outcome.plan, hasProbation: hasProbation) {
@@ -50,7 +52,7 @@ extension ControlLoop {
         self.methods.forGangs.endDelay(of: memory.searchedGangs)
         self.methods.forGangs.turns = memory.methods.forGangs.turns
         if !memory.searchedGangs.isEmpty { self.outbox.requestCycle() }
-        if self.methods.forGangs.turns.leftCount > 0 { self.requestAnalysis() }
+        if self.analyses.scope == .whole, self.methods.forGangs.turns.leftCount > 0 { self.requestAnalysis() }
         var isStale = false
         for step in survey.steps {
             var proposal: Proposal? = check.revised(step, self.view)

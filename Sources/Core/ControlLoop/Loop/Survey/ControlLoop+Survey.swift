@@ -23,7 +23,8 @@ extension ControlLoop {
             unbound: self.unboundPods(booked: self.kept.decided.bookings),
             impairedGangs: self.impairedGangs.find(on: self.health.unhealthyNodes, outcome.plan, self.view),
             anchors: self.view.anchors,
-            moveObstacles: self.configuration.planner.searchesFixes ? MoveCandidates(self.view).obstacles() : [:],
+            moveObstacles: scope == .whole && self.configuration.planner.searchesFixes
+                ? MoveCandidates(self.view).obstacles() : nil,
             spares: self.holds.spares, precautions: self.precautions, compiled: self.compiled)
     }
 

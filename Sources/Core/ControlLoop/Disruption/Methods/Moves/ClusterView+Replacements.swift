@@ -102,7 +102,7 @@ extension ClusterView {
     /// Whether the work on the bought node would get new nodes, if its pool's limits had room for them beside the present ones.
     ///
     /// - Parameter pools: See `countedPools`.
-    func isKeptByLimit(on name: NodeName, in pools: [NodePool]) -> Bool {
+    func isKeptByLimit(on name: NodeName, in pools: [NodePool], leaving: [String: Int]) -> Bool {
         guard let workload = self.workload(on: name) else { return false }
         var others: [NodePool] = pools
         for (node, offering) in workload.bought {
@@ -111,7 +111,7 @@ extension ClusterView {
             }
         }
         let planner: ReplacementPlanner = ReplacementPlanner(interruptions: self.configuration.interruptions)
-        return planner.offers(for: workload, pools: pools, leaving: self.leavingCounts, atSeconds: self.wallSeconds)
+        return planner.offers(for: workload, pools: pools, leaving: leaving, atSeconds: self.wallSeconds)
             .isEmpty
             && !planner.offers(for: workload, pools: others, atSeconds: self.wallSeconds).isEmpty
     }

@@ -97,6 +97,7 @@ struct MoveCandidates {
         let rooms: [String: Int] = pools.reduce(into: [:]) {
             $0[$1.name] = $1.offerings.map($1.countWithinLimits).reduce($1.headroom, min)
         }
+        let leaving: [String: Int] = self.view.leavingCounts
         // The limit counts the nodes that have been bought for a move.
         var seen: Set<NodeName> = Set(
             self.view.launches.all.filter(self.view.awaitsMove).compactMap(\.claim.replaces).flatMap(
@@ -107,7 +108,8 @@ struct MoveCandidates {
             }
             let nodes: [NodeName] = self.view.nodesRestarting(with: name)
             seen.formUnion(nodes)
-            guard rooms[pool] ?? .max < nodes.count, self.view.isKeptByLimit(on: name, in: pools) else { return [] }
+            guard rooms[pool] ?? .max < nodes.count, self.view.isKeptByLimit(on: name, in: pools, leaving: leaving)
+            else { return [] }
             return nodes.flatMap(self.view.workPods).map(\.state.key)
         }
     }

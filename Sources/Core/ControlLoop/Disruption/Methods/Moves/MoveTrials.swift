@@ -128,6 +128,7 @@ struct MoveTrials {
             if reserved.contains(node.name) { node.taints.append(.scaleDown) }
             return node
         }
+        trial.prepareForCopies()
         return trial
     }
 }
