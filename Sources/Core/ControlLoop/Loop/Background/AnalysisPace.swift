@@ -34,9 +34,12 @@ struct AnalysisPace: Sendable {
         self.arrivalPauseEnd = min(max(self.arrivalPauseEnd, end + -Self.creditMillis), end) + pause(atLeast: 3)
     }
 
-    /// The scope of an analysis that a purchase waits for. A stream of new pods postpones the whole one only for a while.
-    func scopeForPurchase(at now: Instant) -> Analysis.Scope {
-        let due: Instant = self.postponedSince.map { max(self.pauseEnd, $0 + Self.postponementMillis) } ?? .max
+    /// The scope of an analysis that a purchase waits for.
+    ///
+    /// - Parameter mayPostpone: Whether new pods may put the whole analysis off beyond its pause, for a while.
+    func scopeForPurchase(at now: Instant, mayPostpone: Bool) -> Analysis.Scope {
+        let latest: Instant = self.postponedSince.map { $0 + Self.postponementMillis } ?? .max
+        let due: Instant = max(self.pauseEnd, mayPostpone ? latest : .min)
         return self.isSlow && now < due ? .purchases : .whole
     }
 

@@ -96,10 +96,10 @@ extension ControlLoop {
     }
 
     private func scope(at time: Instant) -> Analysis.Scope {
+        guard self.isPurchaseDue(at: time) || self.mayNeedPurchase else { return .whole }
         // A gang that waits for the search for moves keeps its GPUs idle.
-        guard self.isPurchaseDue(at: time) || self.mayNeedPurchase, self.methods.forGangs.delayedGangs(time).isEmpty
-        else { return .whole }
-        return self.analysisPace.scopeForPurchase(at: time)
+        return self.analysisPace.scopeForPurchase(
+            at: time, mayPostpone: self.methods.forGangs.delayedGangs(time).isEmpty)
     }
 
     /// The pods for which the last analysis has found neither a place nor victims, and the placer has not either since.
