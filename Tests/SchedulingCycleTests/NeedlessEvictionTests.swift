@@ -62,6 +62,17 @@ struct NeedlessEvictionTests {
         #expect(Self.victims(try cluster.plan()) == ["gang-0", "gang-1"] + (evictsSmall ? ["small"] : []))
     }
 
+    @Test("a later preemptor does not evict the pods that an earlier one must run beside")
+    func partners() throws {
+        var cluster = Self.cluster { $0.labels = ["app": "partner"] }
+        for index in cluster.nodes.indices { cluster.nodes[index].labels = ["zone": "a"] }
+        let selector = LabelSelector([LabelRequirement(key: "app", .isIn(["partner"]))])
+        cluster.pods[4].constraints.requiredPodAffinity = [
+            PodAffinityTerm(selector: selector, namespaces: nil, topologyKey: "zone")
+        ]
+        #expect(Self.victims(try cluster.plan()) == ["small"])
+    }
+
     @Test("it does not count on victims that kube-scheduler may not choose")
     func foreignPreemptor() throws {
         var cluster = Self.cluster()

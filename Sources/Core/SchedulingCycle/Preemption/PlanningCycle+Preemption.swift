@@ -39,6 +39,8 @@ struct PreemptionRecord {
     var bounds: [Bool: [VictimBounds.Rank]] = [:]
     /// The number of placed pods that `candidates` already takes into account.
     var seenPlacedCount = 0
+    /// The required affinity of preemptors whose partners are still among the `candidates`.
+    var partnerTerms: Set<PodAffinityTerm> = []
     private let snapshot: ClusterSnapshot
 
     init(_ snapshot: ClusterSnapshot, _ configuration: PlannerConfiguration) {
@@ -220,6 +222,9 @@ extension PlanningCycle {
         let groups = Set(victims.map(\.group).filter { $0 >= 0 })
         self.preemption.victimGroups.formUnion(groups)
         self.preemption.candidates?.remove(groups: groups, pods: Set(evicted))
+        for pod in reserved {
+            self.preemption.partnerTerms.formUnion(self.snapshot.pods[pod].constraints.requiredPodAffinity)
+        }
         self.preemption.ledger.spend(evicted.map { self.state.snapshot.pods[$0] })
         self.holds.all.append(
             NodeHolds.Hold(
@@ -290,6 +295,15 @@ extension PlanningCycle {
             self.preemption.seenPlacedCount = self.placedPods.count
             let groups = Set(self.placedPods.map { self.state.groups.topGroupByPod[$0] }.filter { $0 >= 0 })
             candidates.remove(groups: groups, pods: [])
+        }
+        // A preemptor could not start if a later one evicted the pods that it must run beside.
+        if case let terms = exchange(&self.preemption.partnerTerms, with: []), !terms.isEmpty {
+            let pods: [PodState] = self.snapshot.pods
+            let partners: [Int] = pods.indices.filter { pod in
+                terms.contains { $0.matches(namespace: pods[pod].key.namespace, labels: pods[pod].labels) }
+            }
+            let groups: Set<Int> = Set(partners.map { self.state.groups.topGroupByPod[$0] }).subtracting([-1])
+            candidates.remove(groups: groups, pods: Set(partners))
         }
         // A gang with reserved members is no victim, even if a search has seen it before they were reserved.
         for hold in self.holds.all where hold.standIn == nil {
