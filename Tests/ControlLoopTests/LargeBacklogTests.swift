@@ -56,7 +56,8 @@ struct LargeBacklogTests {
         self.world.loop.receive(try #require(request).run())
         self.world.apply(.tick)
         #expect(self.world.loop.published?.newNodes.keys.map(\.name) == ["new"])
-        #expect(self.world.loop.published?.plan.preemptions.isEmpty == true && self.pending("old") != nil)
+        let plan = try #require(self.world.loop.published?.plan)
+        #expect(plan.preemptions.isEmpty && plan.deferredPreemptors.isEmpty && self.pending("old") != nil)
         self.world.holdsAnalyses = false
         self.world.apply(.tick)
         #expect(self.world.actions.contains { if case .evict = $0.kind { true } else { false } })
