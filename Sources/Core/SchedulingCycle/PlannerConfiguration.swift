@@ -38,7 +38,7 @@ public struct PlannerConfiguration: Hashable, Sendable {
     package var diagnosedPods: Set<PodKey>?
     package var knownReasons: [PodKey: PendingPod] = [:]
     /// The pods for which the plan looks for no victims, because an earlier one has found none.
-    package var restingPods: Set<PodKey> = []
+    package var podsWithoutVictims: Set<PodKey> = []
     /// Nil for a real plan.
     var trial: TrialTerms?
     /// Whether `StateChecks` recount the solver's state after each placement, which takes quadratic time.

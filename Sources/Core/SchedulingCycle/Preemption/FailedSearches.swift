@@ -28,10 +28,10 @@ struct FailedSearches: Sendable {
 }
 
 extension PlanningCycle {
-    /// See `PlannerConfiguration.restingPods`.
-    private func isResting(_ unit: DemandUnit) -> Bool {
-        !self.configuration.restingPods.isEmpty
-            && unit.pods.allSatisfy { self.configuration.restingPods.contains(self.snapshot.pods[$0].key) }
+    /// See `PlannerConfiguration.podsWithoutVictims`.
+    private func hadNoVictims(_ unit: DemandUnit) -> Bool {
+        !self.configuration.podsWithoutVictims.isEmpty
+            && unit.pods.allSatisfy { self.configuration.podsWithoutVictims.contains(self.snapshot.pods[$0].key) }
     }
 
     /// The victims that `find` returns, unless it has returned none for this unit in an earlier cycle.
@@ -42,7 +42,7 @@ extension PlanningCycle {
         _ find: (inout PlanningCycle) -> [VictimUnit]?
     ) -> [VictimUnit]? {
         // A take-back that is not due yet only tells the expected start.
-        if self.isResting(unit), purpose == .preemption || self.isTakeBackDue(for: unit) { return nil }
+        if self.hadNoVictims(unit), purpose == .preemption || self.isTakeBackDue(for: unit) { return nil }
         guard self.configuration.detail == .decisions, nodes == nil,
             self.state.nodeCount >= FailedSearches.leastNodeCount
         else { return find(&self) }

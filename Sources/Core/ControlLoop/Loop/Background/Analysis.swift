@@ -68,8 +68,8 @@ package struct AnalysisRequest: Sendable {
     let number: UInt64
     let scope: Analysis.Scope
     let loop: ControlLoop
-    /// See `PlannerConfiguration.restingPods`.
-    let restingPods: Set<PodKey>
+    /// See `PlannerConfiguration.podsWithoutVictims`.
+    let podsWithoutVictims: Set<PodKey>
     let isNews: Bool
     let time: Instant
 
@@ -90,7 +90,7 @@ package struct AnalysisRequest: Sendable {
                 &configuration, for: snapshot, limit: loop.configuration.explainedPairLimit,
                 actsOnFixes: loop.cleanups.autoscaler != nil || !loop.bookings.requestByStandIn.isEmpty)
             // Without its search for victims, another pod would lose the fix that names a budget.
-            configuration.restingPods = self.restingPods.intersection(configuration.knownReasons.keys)
+            configuration.podsWithoutVictims = self.podsWithoutVictims.intersection(configuration.knownReasons.keys)
         }
         var outcome: PlanOutcome
         do throws(RefusedPlan) {

@@ -91,7 +91,8 @@ extension ControlLoop {
         view.published = nil
         view.advanceClock(toMillis: time)
         return AnalysisRequest(
-            number: number, scope: scope, loop: view, restingPods: scope == .purchases ? self.restingPods : [],
+            number: number, scope: scope, loop: view,
+            podsWithoutVictims: scope == .purchases ? self.podsWithoutVictims : [],
             isNews: isNews, time: view.lastMillis)
     }
 
@@ -103,7 +104,7 @@ extension ControlLoop {
     }
 
     /// The pods for which the last analysis has found neither a place nor victims, and the placer has not either since.
-    private var restingPods: Set<PodKey> {
+    private var podsWithoutVictims: Set<PodKey> {
         guard let plan = self.published?.plan else { return [] }
         let hopeful: [PodKey] = plan.deferredPreemptors + plan.preemptions.flatMap(\.reservations).map(\.pod)
         return Set(plan.pending.map(\.pod).filter(self.placer.hasNoPlace)).subtracting(hopeful)

@@ -42,8 +42,7 @@ extension ControlLoop {
             var decision = self.previewPurchases(plan, snapshot, now)
             if self.configuration.isDryRun {
                 var moves: MovesForGangs = self.methods.forGangs
-                decision.gangMove = moves.survey(
-                    plan, snapshot, bought: decision, isNews: true, view)
+                decision.gangMove = moves.survey(plan, snapshot, bought: decision, isNews: true, view)
             }
             return CapacitySurvey(decision: decision)
         }

@@ -12,8 +12,7 @@ extension MovesForGangs {
     ///   - bought: What this survey has decided to buy. A gang for which nodes are bought moves no pods.
     ///   - isNews: Whether the cluster may have changed since the last survey.
     mutating func survey(
-        _ plan: Plan, _ snapshot: ClusterSnapshot, bought: CapacityDecision,
-        isNews: Bool, _ view: ClusterView
+        _ plan: Plan, _ snapshot: ClusterSnapshot, bought: CapacityDecision, isNews: Bool, _ view: ClusterView
     ) -> GangMove? {
         var turns: SearchTurns = exchange(&self.turns, with: SearchTurns())
         let moves = view.configuration.planner.queue.moves
