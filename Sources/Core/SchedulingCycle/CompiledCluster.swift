@@ -23,7 +23,7 @@ package struct CompiledCluster: Sendable {
         self.state.compileForCopies()
     }
 
-    /// Also finds the nodes that suit the waiting pods, and the pods that rules about other pods select.
+    /// Call it after `prepare`. Finds the nodes that suit the waiting pods, and the pods that rules about other pods select.
     package mutating func prepareForTrials() {
         self.state.compileShapesOfDemand()
         self.state.indexSelectedLabels()

@@ -9,6 +9,7 @@ package struct Analysis: Sendable {
         case whole
         /// Leaves out the slow searches that no new pod waits for: for savings, for moves that make room, and for the
         /// victims of a large backlog that had none before. All other decisions are those of a whole analysis.
+        /// A dry run still searches for moves, because it remembers none that its report could repeat.
         case purchases
     }
 

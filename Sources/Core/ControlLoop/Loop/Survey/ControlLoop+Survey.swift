@@ -9,7 +9,7 @@ extension ControlLoop {
             self.holds, hasProbation: self.health.hasProbation, self.view)
     }
 
-    /// - Parameter isNews: Whether the cluster may have changed since the last analysis that was published.
+    /// - Parameter isNews: Whether the cluster may have changed since the last whole analysis that was published.
     mutating func analysis(
         of outcome: PlanOutcome, _ snapshot: ClusterSnapshot, _ scope: Analysis.Scope, isNews: Bool, _ now: Instant
     ) -> Analysis {
@@ -32,7 +32,7 @@ extension ControlLoop {
     ///
     /// - Parameters:
     ///   - plan: The accepted plan for `snapshot`.
-    ///   - isNews: Whether the cluster may have changed since the last survey that the loop acted on.
+    ///   - isNews: Whether the cluster may have changed since the last whole survey that the loop acted on.
     /// - Complexity: Several plans for the whole cluster.
     func surveyCapacity(
         _ plan: Plan, _ snapshot: ClusterSnapshot, _ scope: Analysis.Scope, isNews: Bool, _ now: Instant
