@@ -73,6 +73,33 @@ struct NeedlessEvictionTests {
         #expect(Self.victims(try cluster.plan()) == ["small"])
     }
 
+    @Test("a gang's exclusive domain follows its place", arguments: [["early"], ["late"], ["early", "late"]])
+    func exclusiveDomains(names: [String]) throws {
+        var cluster = Self.cluster()
+        for index in cluster.pods.indices where names.contains(cluster.pods[index].key.name) {
+            var group = PodGroup(key: PodGroupKey(namespace: "ml", name: cluster.pods[index].key.name), minMember: 1)
+            group.exclusiveAxis = .host
+            cluster.groups.append(group)
+            cluster.pods[index].group = group.key
+        }
+        let plan = try cluster.plan()
+        #expect(Self.victims(plan) == ["gang-0", "gang-1"])
+        #expect(plan.reservedNodes.joined().sorted() == ["n1", "n2"])
+    }
+
+    @Test("a gang does not move into another one's exclusive domain")
+    func ownedDomain() throws {
+        var cluster = Self.cluster()
+        for index in cluster.nodes.indices { cluster.nodes[index].labels = ["rack": index == 0 ? "a" : "b"] }
+        for index in [4, 5] {
+            var group = PodGroup(key: PodGroupKey(namespace: "ml", name: cluster.pods[index].key.name), minMember: 1)
+            group.exclusiveAxis = .label("rack")
+            cluster.groups.append(group)
+            cluster.pods[index].group = group.key
+        }
+        #expect(Self.victims(try cluster.plan()) == ["gang-0", "gang-1", "small"])
+    }
+
     @Test("it does not count on victims that kube-scheduler may not choose")
     func foreignPreemptor() throws {
         var cluster = Self.cluster()

@@ -34,6 +34,15 @@ extension SolverState {
         for group in self.groups.exclusiveGroups { self.claimOwnDomains(group) }
     }
 
+    /// Like `reclaimExclusiveDomains`, for the domains of one gang.
+    package mutating func reclaimExclusiveDomains(of top: Int) {
+        guard self.groups.hasExclusiveGroups else { return }
+        let own: Set<PodGroupKey> = Set(self.groups.subtree(of: top).map { self.groups.groups[$0].key })
+        self.log.append(.unclaimed(self.exclusiveOwners))
+        self.exclusiveOwners = self.exclusiveOwners.filter { !own.contains($0.value) }
+        self.claimExclusive(top)
+    }
+
     /// The axes on which the pod's group, or a group above it, needs a domain for itself.
     package func exclusiveAxes(of pod: Int) -> [TopologyAxis] {
         guard self.groups.hasExclusiveGroups else { return [] }

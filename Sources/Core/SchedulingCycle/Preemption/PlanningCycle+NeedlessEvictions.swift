@@ -71,6 +71,7 @@ extension PlanningCycle {
 
         later.cancel(holds.flatMap(\.pods), in: &self.state)
         later.reserve(Array(places.joined()), in: &self.state)
+        self.state.moveExclusiveDomains(with: holds)
         later.expect(unusable.filter { !spared.contains($0) }, true)
         (self.reservations, self.holds.all) = (later, all)
         self.preemption.victimGroups.subtract(spared.map { self.state.groups.topGroupByPod[$0] })
@@ -84,10 +85,9 @@ extension PlanningCycle {
         let moving: [Int] =
             [index] + all.indices.filter { $0 != index && all[$0].nodes.contains(where: nodes.contains) }
         let pods: Set<Int> = Set(moving.flatMap { all[$0].pods })
-        // An exclusive domain is claimed with its gang's places, and would not follow them.
-        let mayMove: Bool =
-            !self.state.hasExclusiveOwners
-            && moving.allSatisfy { all[$0].cause == .preemption && self.preemptsByOwnRules(for: all[$0].unit) }
+        let mayMove: Bool = moving.allSatisfy {
+            all[$0].cause == .preemption && self.preemptsByOwnRules(for: all[$0].unit)
+        }
         let hasUnlisted: Bool = self.reservations.pods.contains {
             self.state.node(of: $0).map(nodes.contains) == true && !pods.contains($0)
         }
@@ -127,6 +127,7 @@ extension PlanningCycle {
         }
         let places: [Places] = later.looking(at: &self.state, for: holds.map(\.unit.subject), on: nodes) { state in
             for pod in booked { state.release(pod) }
+            state.moveExclusiveDomains(with: holds)
             var places: [Places] = Array(repeating: [], count: holds.count)
             // Those with victims have the first right to them.
             for index in holds.indices.sorted(by: { !holds[$0].awaited.isEmpty && holds[$1].awaited.isEmpty }) {
@@ -205,5 +206,12 @@ extension PlanningCycle {
                 : pods[pod].replica != nil || Int64(pods[pod].stopCost.graceSeconds) > seconds
             return isSlow && !victims.contains(pod)
         }.sorted()
+    }
+}
+
+extension SolverState {
+    /// Lets the gangs of these holds own only the domains in which they have members now.
+    fileprivate mutating func moveExclusiveDomains(with holds: [NodeHolds.Hold]) {
+        for case .group(let top) in holds.map(\.unit.subject) { self.reclaimExclusiveDomains(of: top) }
     }
 }
