@@ -47,7 +47,7 @@ struct ClaimTests {
         var state = SolverState(ClusterSnapshot(nodes: [node], pods: [pod]))
         #expect(state.claimableDeviceCounts(on: 0).idle == 2)
         node.heldClaims = []
-        state.update(to: ClusterSnapshot(nodes: [node], pods: []))
+        state.update(state.snapshot.changes(to: ClusterSnapshot(nodes: [node], pods: [])))
         #expect(state.claimableDeviceCounts(on: 0).idle == 4)
         state.checkEquals(SolverState(state.snapshot))
     }
@@ -61,7 +61,9 @@ struct ClaimTests {
         }
         let nodes = [NodeState.claimable("a", .gpus(4))]
         var state = SolverState(ClusterSnapshot(nodes: nodes, pods: [pod("p", [2, 3]), pod("q", [0, 1])]))
-        state.update(to: ClusterSnapshot(nodes: nodes, pods: [pod("p", [2, 3], priority: 1), pod("q", [0, 1])]))
+        state.update(
+            state.snapshot.changes(
+                to: ClusterSnapshot(nodes: nodes, pods: [pod("p", [2, 3], priority: 1), pod("q", [0, 1])])))
         state.checkEquals(SolverState(state.snapshot))
     }
 
@@ -72,7 +74,7 @@ struct ClaimTests {
         let nodes = [NodeState.node("a"), .claimable("b", .gpus(4))]
         var state = SolverState(ClusterSnapshot(nodes: nodes, pods: pods))
         #expect(state.bestNode(for: 0) == nil)
-        state.update(to: ClusterSnapshot(nodes: nodes, pods: [pods[0]]))
+        state.update(state.snapshot.changes(to: ClusterSnapshot(nodes: nodes, pods: [pods[0]])))
         #expect(state.bestNode(for: 0) != nil)
         state.checkEquals(SolverState(state.snapshot))
     }

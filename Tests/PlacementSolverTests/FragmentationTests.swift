@@ -39,7 +39,7 @@ struct FragmentationTests {
         var state = SolverState(Self.withoutGangs(world.snapshot))
         for _ in 0..<6 {
             _ = world.step()
-            state.update(to: Self.withoutGangs(world.snapshot))
+            state.update(state.snapshot.changes(to: Self.withoutGangs(world.snapshot)))
             #expect(abs(state.fragmentedDevices() - self.plain(state)) < 1e-9)
             var compiled = SolverState(state.snapshot)
             #expect(state.fragmentedDevices() == compiled.fragmentedDevices())

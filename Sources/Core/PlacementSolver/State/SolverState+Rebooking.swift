@@ -3,9 +3,7 @@ import SchedulingModel
 /// Updates the bookings of nodes that an update affects.
 extension SolverState {
     /// Takes out each pod that changes or gets another position, updates the snapshot, and books these pods again.
-    ///
-    /// - Parameter newer: The updated snapshot, if the caller already has it.
-    mutating func rebook(_ changes: SnapshotChanges, _ changed: ChangedPositions, _ newer: ClusterSnapshot?) {
+    mutating func rebook(_ changes: SnapshotChanges, _ changed: ChangedPositions) {
         let named = changed.named
         let displaced = changed.displacedPods.filter { !named.contains($0) }
         let (leaving, arriving) = (displaced + named, changes.pods + displaced.map { self.snapshot.pods[$0] })
@@ -18,7 +16,7 @@ extension SolverState {
         let detached = self.groups.detach(leaving, before: changes, in: self.snapshot)
         for node in nodes { self.releaseHeldClaims(of: node) }
         var residents = self.vacate(touched, forgetting: leaving)
-        if let newer { self.snapshot = newer } else { self.snapshot.apply(changes) }
+        self.snapshot.apply(changes)
         if changes.budgets != nil { self.budgets.update(to: self.snapshot.budgets) }
         self.occupancy.resize(podCount: self.snapshot.pods.count)
         self.classes.removeAll(podCount: self.snapshot.pods.count)

@@ -9,7 +9,7 @@ extension SolverState {
         case compiledAnew
     }
 
-    /// Updates a state without decisions to a newer snapshot. It then gives the same answers as `SolverState(newer)`.
+    /// Updates a state without decisions to a newer snapshot. It then gives the same answers as one compiled from that.
     ///
     /// The bookings of a node are recomputed if the node changed, or if a pod on it changed or got another position.
     /// Shapes are compiled again when first needed. The whole state is compiled again in these cases: nodes were added
@@ -24,29 +24,15 @@ extension SolverState {
     /// - Precondition: No pod is assumed.
     /// - Complexity: O(*c* log *n*), *c* changed objects and pods on their nodes, unless the state is compiled again.
     @discardableResult
-    public mutating func update(_ changes: SnapshotChanges) -> UpdateResult { self.update(changes, to: nil) }
-
-    /// Updates to a newer snapshot if the caller does not know what has changed.
-    ///
-    /// - Complexity: As `update(_:)`, plus a comparison of every node and pod with the previous one.
-    @discardableResult
-    public mutating func update(to newer: ClusterSnapshot) -> UpdateResult {
-        self.update(self.snapshot.changes(to: newer), to: newer)
-    }
-
-    /// Updates the state if the caller has both the changes and the newer snapshot.
-    ///
-    /// - Parameter newer: The updated snapshot, if available. The state keeps it.
-    @discardableResult
-    public mutating func update(_ changes: SnapshotChanges, to newer: ClusterSnapshot?) -> UpdateResult {
+    public mutating func update(_ changes: SnapshotChanges) -> UpdateResult {
         precondition(self.log.isEmpty, "cannot update with \(self.log.count) decisions in the log")
         self.forgetShapes()
         let changed = ChangedPositions(changes, in: self.snapshot)
         guard self.canUpdateInPlace(changes, changed), self.renumberNodes(for: changes, changed) else {
-            if newer == nil { self.snapshot.apply(changes) }
-            return self.compile(newer ?? self.snapshot)
+            self.snapshot.apply(changes)
+            return self.compile(self.snapshot)
         }
-        self.rebook(changes, changed, newer)
+        self.rebook(changes, changed)
         // If pods contradict each other, the result depends on the order of booking, which is different in an update.
         return self.claims.hasContradictions ? self.compile(self.snapshot) : .inPlace
     }
