@@ -17,8 +17,14 @@ extension MovesForGangs {
         var turns: SearchTurns = exchange(&self.turns, with: SearchTurns())
         let moves = view.configuration.planner.queue.moves
         guard moves != .never, !view.isBlind, !view.isPaused else { return nil }
-        let spread = plan.spreadGangs.filter { self.isWorthGathering($0, in: plan, view) }
-        let queue: [QueueEntry] = self.waitingWorkloads(plan, bought, view)
+        let spread = plan.spreadGangs.filter { gang in
+            !Self.isOutranked(view.stayingMembers(of: gang).map(\.state.priority).max() ?? .min, in: plan)
+                && self.isWorthGathering(gang, in: plan, view)
+        }
+        // Each turn costs an analysis, so none goes to a workload that no move can help.
+        let queue: [QueueEntry] = self.waitingWorkloads(plan, bought, view).filter {
+            !Self.isOutranked($0.priority, in: plan)
+        }
         let hasOverdue = queue.contains { Self.isOverdue($0, view) }
         guard !spread.isEmpty || !queue.isEmpty,
             moves == .enabled
@@ -33,8 +39,6 @@ extension MovesForGangs {
             atSeconds: view.wallSeconds)
         let candidates = MoveCandidates(view)
         for (gang, waiting) in gangs {
-            let priority: Int32? = waiting?.priority ?? view.stayingMembers(of: gang).map(\.state.priority).max()
-            guard !Self.isOutranked(priority ?? .min, in: plan) else { continue }
             func mayGo(_ pods: [PodState]) -> Bool {
                 // A lost replica may have taken a node that the gang had reserved.
                 let yields = pods.first?.replica != nil && Self.isOverdue(waiting, view)
