@@ -79,6 +79,9 @@ struct DryRun {
             let (published, loop): (PublishedPlan, ControlLoop) = try self.cycle(progress, next)
             if let findings = loop.newFindings, progress.passesLeft > 0 {
                 (progress.findings, progress.passesLeft) = (findings, progress.passesLeft - 1)
+                if !loop.findingsChangeDecisions, Self.endingReservations(of: published, in: progress.snapshot) == nil {
+                    next = depth
+                }
             } else if let changes = Self.endingReservations(of: published, in: progress.snapshot) {
                 progress.snapshot.apply(changes)
             } else if exchange(&next, with: depth) == depth {

@@ -336,7 +336,8 @@ package struct PlanRun: Sendable {
         let unplanned: PlanReport = PlanReport(plan: Plan(), snapshot: progress.snapshot)
         let subjects: [PlanReport.Subject] = unplanned.subjects(called: name, in: self.request.explainNamespace)
         guard subjects.count == 1, let namespace = subjects[0].name.split(separator: "/").first else {
-            return try run.plan(&progress, .everything)
+            // Only a node's answer has savings. Other names are Kueue's, or misspelt.
+            return try run.plan(&progress, unplanned.nodeName(in: name) == nil ? .reasons : .everything)
         }
         return try run.plan(&progress, .fixes(namespace: String(namespace)))
     }

@@ -42,7 +42,8 @@ extension ControlLoop {
             resuming: Set(self.partialGangs.holds.keys).union(self.kept.decided.restartedGangs.keys),
             isPreview: !self.isLeader, view)
         for pod in changed.union(prices.keys).union(onSpot) { self.kept.noteChange(of: pod) }
-        self.hasNewFindings = hasNewWaits || !(onSpot.isEmpty && prices.isEmpty && preemptors.isEmpty)
+        self.findingsChangeDecisions = !(onSpot.isEmpty && prices.isEmpty && preemptors.isEmpty)
+        self.hasNewFindings = hasNewWaits || self.findingsChangeDecisions
         if self.hasNewFindings || !changed.isEmpty { self.outbox.requestCycle() }
     }
 
