@@ -53,7 +53,7 @@ public final class IncrementalImporter {
     /// Namespaces whose new pods were checked against quotas.
     var reviewedNamespaces: Set<String> = []
     /// The maximum number of pods to generate for all workloads together. It limits memory use.
-    var maximumExpandedPods = 100_000
+    var maximumExpandedPods: Int = WorkloadExpansion.maximumPods
     /// Whether pods that do not exist yet are needed only as members of gangs. Set it before the first import.
     package var expandsOnlyGangs = false
 

@@ -100,7 +100,8 @@ struct WorkloadExpander {
         if count <= limit { self.isCut = true }
         let expected =
             count > limit
-            ? "at most \(limit) pods of one object" : "at most \(left), because other objects use up the limit"
+            ? "at most \(limit) pods of one object"
+            : "at most \(left), because other objects use up the limit of \(WorkloadExpansion.maximumPods) in all"
         self.findings.append(
             Finding(
                 .error, origin: workload.object.origin, object: workload.object.title, field: field,

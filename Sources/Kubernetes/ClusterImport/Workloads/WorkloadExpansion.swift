@@ -21,6 +21,7 @@ final class WorkloadExpansion {
 
     /// A workload with more pods is left out: it is probably a mistake, and a plan with its pods would take minutes.
     static let maximumPodsPerObject = 50_000
+    static let maximumPods: Int = 100_000
 
     private let namespace: String
     private let objects: ObjectDirectory
