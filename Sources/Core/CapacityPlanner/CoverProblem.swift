@@ -53,24 +53,28 @@ struct CoverProblem {
         self.resourceCount = resources.count
         self.requests = amounts.flatMap { amount in resources.map { amount[$0] } }
         let replaced = Set(shapes.flatMap(\.pod.replacedResources))
-        self.capacities = offerings.flatMap { offering in
+        let nodes: [NodeState] = offerings.indices.map { offerings[$0].template }
+        self.capacities = nodes.flatMap { node in
             resources.map { resource in
-                let amount = offering.template.allocatable[resource]
+                let amount = node.allocatable[resource]
                 // Resource claims replace this resource, so the devices are counted instead.
-                let isOpen = amount == 0 && replaced.contains(resource) && offering.template.claimableDevices != nil
+                let isOpen = amount == 0 && replaced.contains(resource) && node.claimableDevices != nil
                 return isOpen ? 1 << 40 : amount
             }
         }
-        self.deviceCounts = offerings.map { offering in
+        self.deviceCounts = nodes.map { node in
             max(
-                offering.template.devicePools.map(\.deviceCount).max() ?? 0,
-                offering.template.claimableDevices?.cardCount ?? 0)
+                node.devicePools.map(\.deviceCount).max() ?? 0,
+                node.claimableDevices?.cardCount ?? 0)
         }
-        self.takes = offerings.flatMap { offering in
-            shapes.map {
-                Self.isOpen(offering.template, to: $0.pod) ? DeviceTake.of($0.pod, on: offering.template) : nil
+        var takes: [DeviceTake?] = Array(repeating: nil, count: nodes.count * shapes.count)
+        for (shape, pod) in shapes.map(\.pod).enumerated() {
+            let rules: SchedulingConstraints = pod.constraints
+            for offering in nodes.indices where rules.admits(nodes[offering]) {
+                takes[offering * shapes.count + shape] = DeviceTake.of(pod, on: nodes[offering])
             }
         }
+        self.takes = takes
         (self.shares, self.mostAlone) = ([], [])
         let largest = offerings.indices.flatMap { offering in shapes.indices.map { self.largestShare($0, of: offering) }
         }
@@ -87,19 +91,12 @@ struct CoverProblem {
         return problem
     }
 
-    /// Whether the node's labels, taints, volumes and reserved host ports allow the pod, ignoring capacity.
-    private static func isOpen(_ node: NodeState, to pod: PodState) -> Bool {
-        pod.constraints.selects(node) && pod.constraints.untoleratedTaint(of: node) == nil
-            && pod.constraints.volumes.allow(node)
-            && !node.reservedPorts.contains { pod.constraints.hostPorts.contains(where: $0.conflicts) }
-    }
-
     /// Whether the pod fits on an empty node.
     static func runs(_ pod: PodState, on node: NodeState) -> Bool {
         let fits = pod.requests.entries.allSatisfy {
             $0.amount <= node.allocatable[$0.name] || pod.isReplaced($0.name, on: node)
         }
-        return fits && node.allocatable[.pods] >= 1 && self.isOpen(node, to: pod)
+        return fits && node.allocatable[.pods] >= 1 && pod.constraints.admits(node)
             && DeviceTake.of(pod, on: node) != nil
     }
 
@@ -208,5 +205,13 @@ struct FreeCapacity {
         let tightest = fitting.sorted { (self.devices[$0], $0) < (self.devices[$1], $1) }
         for device in tightest.prefix(take.deviceCount) { self.devices[device] -= take.thousandths }
         return true
+    }
+}
+
+extension SchedulingConstraints {
+    /// Whether the node's labels, taints, volumes and reserved host ports allow the pod, ignoring capacity.
+    fileprivate func admits(_ node: NodeState) -> Bool {
+        guard self.selects(node), self.untoleratedTaint(of: node) == nil, self.volumes.allow(node) else { return false }
+        return self.hostPorts.allSatisfy { !node.reservedPorts.contains(where: $0.conflicts) }
     }
 }

@@ -97,15 +97,20 @@ struct PurchaseTrial {
             sharesNVLink: launch.sharesNVLink)
     }
 
-    private var trial: Trial {
+    private var withBoughtNodes: Trial {
         var trial: Trial = self.base
         trial.nodes += self.bought.map(\.state)
+        return trial
+    }
+
+    private var trial: Trial {
+        var trial: Trial = self.withBoughtNodes
         trial.withheld.formUnion(self.withheld.map { self.pods[$0].key })
         return trial
     }
 
     /// The cluster with the bought nodes.
-    var snapshot: ClusterSnapshot { self.trial.snapshot }
+    var snapshot: ClusterSnapshot { self.withBoughtNodes.snapshot }
 
     mutating func unheldCapacity() -> UnheldCapacity {
         let capacity: UnheldCapacity = self.unheld ?? UnheldCapacity(self.trial)

@@ -275,21 +275,24 @@ public struct WorkDeadline: Hashable, Sendable {
 /// Holds scheduling constraints on the heap, so that `PodState` stays small and pods can share them.
 public final class ConstraintsBox: Hashable, Sendable {
     @usableFromInline package let value: SchedulingConstraints
+    private let valueHash: Int
 
     /// A box without constraints, for use in place of nil.
     @usableFromInline package static let empty = ConstraintsBox()
 
-    private init() { self.value = SchedulingConstraints() }
+    private init() { (self.value, self.valueHash) = (SchedulingConstraints(), 0) }
 
     /// Nil if there are no constraints.
     init?(_ value: SchedulingConstraints) {
         if value == Self.empty.value { return nil }
-        self.value = value
+        (self.value, self.valueHash) = (value, value.hashValue)
     }
 
-    public static func == (lhs: ConstraintsBox, rhs: ConstraintsBox) -> Bool { lhs === rhs || lhs.value == rhs.value }
+    public static func == (lhs: ConstraintsBox, rhs: ConstraintsBox) -> Bool {
+        lhs === rhs || lhs.valueHash == rhs.valueHash && lhs.value == rhs.value
+    }
 
-    public func hash(into hasher: inout Hasher) { hasher.combine(self.value) }
+    public func hash(into hasher: inout Hasher) { hasher.combine(self.valueHash) }
 }
 
 extension PodState {
@@ -398,7 +401,11 @@ public struct SchedulingConstraints: Hashable, Sendable {
     }
 
     /// The first hard taint of `node` that the pod does not tolerate.
-    public func untoleratedTaint(of node: NodeState) -> Taint? { node.taints.first(where: self.refuses) }
+    public func untoleratedTaint(of node: NodeState) -> Taint? {
+        // A closure would copy the constraints.
+        for taint in node.taints where self.refuses(taint) { return taint }
+        return nil
+    }
 
     /// Leaves out drains. A topology spread must count the nodes that kube-scheduler counts.
     package func toleratesTaints(of node: NodeState) -> Bool {

@@ -10,7 +10,9 @@ extension NodeSearch {
     /// - Returns: Whether `visit` has stopped the search.
     @inline(__always)
     @discardableResult
-    func visitNodes(in candidates: NodeBitset, _ state: SolverState, _ visit: (Int, Bool) -> SearchStep) -> Bool {
+    func visitNodes(
+        in candidates: NodeBitset, _ state: borrowing SolverState, _ visit: (Int, Bool) -> SearchStep
+    ) -> Bool {
         let rule: ShapeRule = state.classes.rules[self.shape]
         let row: Int = Int(rule.poolRow)
         let level: Int = Int(rule.level)
@@ -39,7 +41,7 @@ extension NodeSearch {
 
     /// Passes each node on which the pod fits to `isTaken`, until that returns true. A node may be passed more than once.
     @inline(__always)
-    func offerNodes(in candidates: NodeBitset, _ state: SolverState, isTaken: (Candidate) -> Bool) {
+    func offerNodes(in candidates: NodeBitset, _ state: borrowing SolverState, isTaken: (Candidate) -> Bool) {
         let checksNeighbours: Bool = state.needsNeighbourCheck(self.pod, self.shape)
         self.visitNodes(in: candidates, state) { node, _ in
             guard state.amountsFit(self.shape, on: node),
@@ -49,7 +51,7 @@ extension NodeSearch {
         }
     }
 
-    func fullestNode(in candidates: NodeBitset, _ state: SolverState) -> Candidate? {
+    func fullestNode(in candidates: NodeBitset, _ state: borrowing SolverState) -> Candidate? {
         var found: Candidate?
         self.offerNodes(in: candidates, state) { candidate in
             found = candidate

@@ -265,11 +265,19 @@ struct DeviceTable: Sendable {
     }
 
     /// Marks booked clients as waiting for other pods to leave, or removes the mark with `sign` -1.
-    mutating func expect(_ assignment: DeviceAssignment, on node: Int, sign: Int32) {
-        guard let pool = self.pool(on: node, of: assignment.resource) else { return }
-        let devices = self.devices(of: pool)
-        guard (0..<devices.count).contains(assignment.index) else { return }
-        self.loads[devices.lowerBound + assignment.index].comingCount += sign
+    mutating func expect(_ held: HeldDevices, on node: Int, sign: Int32) {
+        guard held.pool < 0 else {
+            for index in held.devices.indices { self.expect(index, of: Int(held.pool), sign: sign) }
+            return
+        }
+        for device in held.assignments {
+            if let pool = self.pool(on: node, of: device.resource) { self.expect(device.index, of: pool, sign: sign) }
+        }
+    }
+
+    private mutating func expect(_ index: Int, of pool: Int, sign: Int32) {
+        let devices: Range<Int> = self.devices(of: pool)
+        if (0..<devices.count).contains(index) { self.loads[devices.lowerBound + index].comingCount += sign }
     }
 
     /// Ignores the assignments of resources or devices that the node does not have.

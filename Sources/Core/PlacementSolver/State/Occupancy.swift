@@ -128,10 +128,9 @@ struct Occupancy: Sendable {
         self.places.setHeld(held, by: pod, in: pods)
     }
 
-    /// Notes that this assignment is only a reservation: its pod waits for others to leave the devices. `sign` -1
-    /// undoes that.
-    mutating func expect(_ device: DeviceAssignment, on node: Int, sign: Int32) {
-        self.devices.expect(device, on: node, sign: sign)
+    /// Notes that these devices are only reserved: their pod waits for others to leave them. `sign` -1 undoes that.
+    mutating func expect(_ held: HeldDevices, on node: Int, sign: Int32) {
+        self.devices.expect(held, on: node, sign: sign)
     }
 
     @inline(__always)

@@ -4,7 +4,9 @@ package import SchedulingModel
 extension SolverState {
     /// The pod's labels that some required affinity term, anti-affinity term or spread constraint selects by.
     package func selectedLabels(of pod: Int) -> [String: String] {
-        self.snapshot.pods[pod].labels.filter { self.counters.selects(by: $0.key) }
+        var labels: [String: String] = [:]
+        for (key, value) in self.snapshot.pods[pod].labels where self.counters.selects(by: key) { labels[key] = value }
+        return labels
     }
 
     /// Whether the pod would fit on each node in the same way if all other nodes and their pods were gone.

@@ -52,7 +52,8 @@ extension SolverState {
         guard self.occupancy.devices.hasBudgets else { return }
         for pod in pods {
             guard let node = self.node(of: pod), self.hasPluginChoice(on: node) else { continue }
-            for device in self.devices(of: pod) { self.occupancy.expect(device, on: node, sign: isLater ? 1 : -1) }
+            let held: HeldDevices = self.occupancy.places.held(by: pod, in: self.snapshot.pods)
+            self.occupancy.expect(held, on: node, sign: isLater ? 1 : -1)
         }
     }
 

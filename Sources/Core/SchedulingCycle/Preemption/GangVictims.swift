@@ -43,8 +43,8 @@ struct GangVictims {
         let start = state.checkpoint
         defer { state.rollback(to: start) }
         let (unitsByNode, placesByNode) = (Self.grouped(units, state), Dictionary(grouping: places, by: \.node))
-        self.victims.release(
-            units.filter { !$0.pods.compactMap(state.node(of:)).contains { placesByNode[$0] != nil } }, in: &state)
+        let near: Set<Int> = Set(placesByNode.keys.flatMap { unitsByNode[$0, default: []].map { $0.pods[0] } })
+        self.victims.release(units.filter { !near.contains($0.pods[0]) }, in: &state)
         var (needed, done) = ([VictimUnit](), Set<Int>())
         for (_, node) in places where done.insert(node).inserted {
             let members = placesByNode[node, default: []].map(\.pod)

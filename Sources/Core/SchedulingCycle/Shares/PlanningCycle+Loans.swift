@@ -149,31 +149,22 @@ extension PlanningCycle {
                 $0.node != nil && models[$0.node] == model && $0.usesDevices && $0.replica != nil && !self.hasBudget($0)
             }
             : []
-        before.offerNominatedFirst(units.filter { obstacles[$0.subject] != nil }) { unit in
+        let firm: [DemandUnit] = units.filter { obstacles[$0.subject] != nil }
+        let formerBorrowers: Set<DemandUnit.Subject> = Set(
+            firm.filter { owed.isEmpty && self.isFormerBorrower($0, jobPodCounts) }.map(\.subject))
+        before.offerNominatedFirst(firm) { unit in
             let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
             // A pool that the unit cannot use does not make up for the GPUs that it takes.
             let members: [PodState] = unit.pods.map { self.snapshot.pods[$0] }
             let demand: PodDemand = PodDemand(members.first(where: \.usesDevices) ?? members[0])
             let total: Int = totals[demand] ?? 1000 * max(present, fixed + pools.count(usableBy: demand.example))
             totals[demand] = total
-            var needed: Int = size - self.surgeThousandths(of: unit)
-            if brief.contains(unit.subject) {
-                needed += shares.held(by: owner) - shares.heldFirst(by: owner)
-            } else if self.snapshot.pods[unit.pods[0]].replica != nil {
-                // Replicas that Berth can stop become the borrowers.
-                needed -= shares.servingThousandthsByOwner[owner, default: 0]
-            } else {
-                needed += self.siblingThousandths(of: unit, podCounts: jobPodCounts, placed: before.podCountByJob)
-                // The unit had its share when its nodes were bought. Replicas that have started since are the borrowers.
-                if unit.hasBoughtNode { needed -= self.thousandths(of: replicas, startedSince: unit) }
-            }
-            // The awaited pods may be in `shares` already. A nominated unit had its share first, and may have victims.
-            let awaited: Int =
-                unit.isNominated ? 0 : self.awaitedThousandths(before: unit, before) - counted[owner, default: 0]
+            let needed: Int = self.loanThousandths(
+                of: unit, shares, counted: counted[owner, default: 0], jobPodCounts, replicas)
             guard
                 total > 0 && shares.unguaranteed(of: total) == total
-                    || shares.spares(needed + max(0, awaited), for: owner, of: total)
-                    || owed.isEmpty && self.isFormerBorrower(unit, jobPodCounts)
+                    || shares.spares(needed, for: owner, of: total)
+                    || formerBorrowers.contains(unit.subject)
             else {
                 let most: Int = shares.guarantee(of: owner) + shares.unguaranteed(of: total)
                 found[unit.subject] = LoanRefusal(hasBudget: obstacles[unit.subject] == .budget, mostThousandths: most)
@@ -192,6 +183,29 @@ extension PlanningCycle {
             return true
         }
         return found
+    }
+
+    /// How much more the unit's owner holds for good once the unit, and the pods that await nodes, have started.
+    ///
+    /// - Parameters:
+    ///   - counted: What `shares` has of the awaited pods already.
+    ///   - replicas: The running ones that Berth can stop.
+    private mutating func loanThousandths(
+        of unit: DemandUnit, _ shares: OwnerShares, counted: Int, _ jobPodCounts: [ControllerKey: Int],
+        _ replicas: [PodState]
+    ) -> Int {
+        let (owner, pods): (String, [PodState]) = (unit.ticket.owner, self.snapshot.pods)
+        // A nominated unit had its share first, and may have victims.
+        let awaited: Int = unit.isNominated ? 0 : max(0, self.awaitedThousandths(before: unit, shares) - counted)
+        let size: Int = unit.ticket.thousandths - self.surgeThousandths(of: unit) + awaited
+        if unit.pods.allSatisfy({ pods[$0].isBriefJob }) {
+            return size + shares.held(by: owner) - shares.heldFirst(by: owner)
+        }
+        // Replicas that Berth can stop become the borrowers.
+        if pods[unit.pods[0]].replica != nil { return size - shares.servingThousandthsByOwner[owner, default: 0] }
+        // The unit had its share when its nodes were bought. Replicas that have started since are the borrowers.
+        return size + self.siblingThousandths(of: unit, podCounts: jobPodCounts, placed: shares.podCountByJob)
+            - (unit.hasBoughtNode ? self.thousandths(of: replicas, startedSince: unit) : 0)
     }
 
     /// Whether the pod could run on the node if only daemons were left there.

@@ -114,7 +114,9 @@ extension PlanningCycle {
     }
 
     private func spares(besides owner: String) -> [NodeHolds.Hold] {
-        self.holds.all.filter { $0.cause == .spare && $0.unit.ticket.owner != owner }
+        // Each hold is large, and most are no spares.
+        let all: [NodeHolds.Hold] = self.holds.all
+        return all.indices.filter { all[$0].cause == .spare && all[$0].unit.ticket.owner != owner }.map { all[$0] }
     }
 
     /// What the gangs of other teams keep for lost members, beyond their guarantees.
