@@ -16,7 +16,13 @@ extension RejectionSearch {
         if hasNeighbours { self.numberNeighbours(in: &states, state) }
         var checked = CheckedNodes()
         for node in 0..<state.nodeCount {
-            let key = RejectionKey(fingerprint: state.fingerprint(of: node), filterState: states[node])
+            // What a node has beyond the pod's needs matters only if the others are placed there first.
+            let mayTakeOthers: Bool =
+                !others.isEmpty && states[node].filterResult < 0 && state.amountsFit(self.shape, on: node)
+            let key: RejectionKey = RejectionKey(
+                fingerprint: mayTakeOthers
+                    ? state.fingerprint(of: node) : state.fingerprint(of: node, lackingFor: self.shape),
+                filterState: states[node])
             if let alike = checked.node(with: key) {
                 rejections.append(answerOf: alike)
             } else {

@@ -16,7 +16,7 @@ struct NodeIndexes: Sendable {
     private(set) var bystanders: FreeUnitIndex
     /// Nodes by free claimable devices. Empty if the cluster has none.
     private(set) var claimable: FreeUnitIndex
-    /// A cached hash of each node's free capacity; 0 if the node has changed since the hash was computed.
+    /// A cached hash of each node's size and device loads; 0 if the node has changed since the hash was computed.
     private(set) var fingerprintByNode: [UInt64]
     private(set) var useByNode: [DeviceUse]
     /// The sums over the nodes in use.

@@ -1,11 +1,29 @@
 import SchedulingModel
 
 extension SolverState {
-    /// A hash of the node's free amounts and device loads. It is recomputed only after the node has changed.
+    /// A hash of the node's free amounts and device loads.
     ///
     /// Different nodes can have the same hash by chance. With 100,000 different nodes, the probability is about one in
     /// a few billion. One of the two nodes then gets the other's rejection reason.
     mutating func fingerprint(of node: Int) -> UInt64 {
+        var mixed: UInt64 = self.deviceFingerprint(of: node)
+        for place in node * self.cluster.rowCount..<(node + 1) * self.cluster.rowCount {
+            mixed.mix(self.occupancy.free[place])
+        }
+        return mixed
+    }
+
+    /// Like `fingerprint`, but only with the free amounts that are too small for the shape. Far more nodes share it.
+    mutating func fingerprint(of node: Int, lackingFor shape: Int) -> UInt64 {
+        var mixed: UInt64 = self.deviceFingerprint(of: node)
+        for request in self.classes.shapes[shape].requests {
+            mixed.mix(min(request.amount, self.occupancy.free[node * self.cluster.rowCount + request.row]))
+        }
+        return mixed
+    }
+
+    /// A hash of the node's size and device loads. It is recomputed only after the node has changed.
+    mutating func deviceFingerprint(of node: Int) -> UInt64 {
         // A device that several nodes reach may be taken without a change to the other nodes, so the cached value
         // cannot be used.
         if self.claims.hasRemoteDevices { return self.computedFingerprint(of: node) }
@@ -18,12 +36,8 @@ extension SolverState {
 
     func computedFingerprint(of node: Int) -> UInt64 {
         var mixed: UInt64 = 0x9E37_79B9_7F4A_7C15
-        func mix(_ word: Int64) {
-            mixed = (mixed ^ UInt64(bitPattern: word)) &* 0xBF58_476D_1CE4_E5B9
-            mixed ^= mixed >> 29
-        }
+        func mix(_ word: Int64) { mixed.mix(word) }
         for place in node * self.cluster.rowCount..<(node + 1) * self.cluster.rowCount {
-            mix(self.occupancy.free[place])
             mix(self.cluster.allocatable[place])
         }
         for pool in self.occupancy.devices.pools(of: node) {
@@ -42,5 +56,12 @@ extension SolverState {
         if self.snapshot.nodes[node].numa != nil { mix(Int64(node)) }
         self.claims.mix(node, into: mix)
         return max(1, mixed)
+    }
+}
+
+extension UInt64 {
+    fileprivate mutating func mix(_ word: Int64) {
+        self = (self ^ UInt64(bitPattern: word)) &* 0xBF58_476D_1CE4_E5B9
+        self ^= self >> 29
     }
 }

@@ -102,7 +102,7 @@ extension SolverState {
     /// Computes the hashes that distinguish nodes, and the domains for gangs, so that later copies of the state need
     /// not do it again.
     public mutating func compileForCopies() {
-        for node in 0..<self.nodeCount { _ = self.fingerprint(of: node) }
+        for node in 0..<self.nodeCount { _ = self.deviceFingerprint(of: node) }
         if !self.groups.groups.isEmpty { self.prepareForGangs() }
     }
 }
