@@ -71,24 +71,21 @@ struct DryRun {
         self.foreign = snapshot.foreignPods(among: objects, settings)
     }
 
-    /// Purchases change the next cycle's decisions, so the first cycle explains nothing if there are pools. The searches of
-    /// `everything` cost more than a cycle, and wait until the decisions are settled.
+    /// Purchases change the next cycle's decisions, so the first cycle explains nothing if there are pools. The second is
+    /// usually the last.
     func plan(_ progress: inout Progress, _ depth: Depth) throws(RefusedPlan) -> PublishedPlan {
         var next: Depth = self.pools.isEmpty ? depth : .decisions
         while true {
             let (published, loop): (PublishedPlan, ControlLoop) = try self.cycle(progress, next)
             if let findings = loop.newFindings, progress.passesLeft > 0 {
                 (progress.findings, progress.passesLeft) = (findings, progress.passesLeft - 1)
-                if !loop.findingsChangeDecisions, Self.endingReservations(of: published, in: progress.snapshot) == nil {
-                    next = depth
-                }
             } else if let changes = Self.endingReservations(of: published, in: progress.snapshot) {
                 progress.snapshot.apply(changes)
-            } else if exchange(&next, with: depth) == depth {
+            } else if next == depth {
                 progress.planner = loop.informedPlanner
                 return published
             }
-            if depth != .everything { next = depth }
+            next = depth
         }
     }
 

@@ -37,8 +37,6 @@ public struct ControlLoop: Sendable {
     var purchaseWaits: PurchaseWaits = PurchaseWaits()
     /// Whether the last survey has found something about waiting pods that its plan did not know.
     var hasNewFindings: Bool = false
-    /// Whether those findings change what a pod may do, and not only its reason.
-    package internal(set) var findingsChangeDecisions: Bool = false
     var disruptions: Disruptions = Disruptions()
     var history: WorkHistory = WorkHistory()
     var lostReplicas = LostReplicas()

@@ -10,9 +10,7 @@ extension NodeSearch {
     /// - Returns: Whether `visit` has stopped the search.
     @inline(__always)
     @discardableResult
-    func visitNodes(
-        in candidates: NodeBitset, _ state: borrowing SolverState, _ visit: (Int, Bool) -> SearchStep
-    ) -> Bool {
+    func visitNodes(in candidates: NodeBitset, _ state: SolverState, _ visit: (Int, Bool) -> SearchStep) -> Bool {
         let rule: ShapeRule = state.classes.rules[self.shape]
         let row: Int = Int(rule.poolRow)
         let level: Int = Int(rule.level)
@@ -41,7 +39,7 @@ extension NodeSearch {
 
     /// Passes each node on which the pod fits to `isTaken`, until that returns true. A node may be passed more than once.
     @inline(__always)
-    func offerNodes(in candidates: NodeBitset, _ state: borrowing SolverState, isTaken: (Candidate) -> Bool) {
+    func offerNodes(in candidates: NodeBitset, _ state: SolverState, isTaken: (Candidate) -> Bool) {
         let checksNeighbours: Bool = state.needsNeighbourCheck(self.pod, self.shape)
         self.visitNodes(in: candidates, state) { node, _ in
             guard state.amountsFit(self.shape, on: node),
@@ -51,7 +49,7 @@ extension NodeSearch {
         }
     }
 
-    func fullestNode(in candidates: NodeBitset, _ state: borrowing SolverState) -> Candidate? {
+    func fullestNode(in candidates: NodeBitset, _ state: SolverState) -> Candidate? {
         var found: Candidate?
         self.offerNodes(in: candidates, state) { candidate in
             found = candidate

@@ -21,7 +21,7 @@ extension NodeSearch {
     }
 
     private func compareNodes(
-        in candidates: NodeBitset, _ preferences: ReplicaPenalty?, _ state: borrowing SolverState
+        in candidates: NodeBitset, _ preferences: ReplicaPenalty?, _ state: SolverState
     ) -> Candidate? {
         let rule: ShapeRule = state.classes.rules[self.shape]
         let forecast: DemandForecast = state.forecast ?? DemandForecast()

@@ -42,8 +42,7 @@ extension ControlLoop {
             resuming: Set(self.partialGangs.holds.keys).union(self.kept.decided.restartedGangs.keys),
             isPreview: !self.isLeader, view)
         for pod in changed.union(prices.keys).union(onSpot) { self.kept.noteChange(of: pod) }
-        self.findingsChangeDecisions = !(onSpot.isEmpty && prices.isEmpty && preemptors.isEmpty)
-        self.hasNewFindings = hasNewWaits || self.findingsChangeDecisions
+        self.hasNewFindings = hasNewWaits || !(onSpot.isEmpty && prices.isEmpty && preemptors.isEmpty)
         if self.hasNewFindings || !changed.isEmpty { self.outbox.requestCycle() }
     }
 
