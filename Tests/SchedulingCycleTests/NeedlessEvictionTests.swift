@@ -100,6 +100,31 @@ struct NeedlessEvictionTests {
         #expect(Self.victims(try cluster.plan()) == ["gang-0", "gang-1", "small"])
     }
 
+    @Test("a gang owns the exclusive domain that another one leaves at the same time")
+    func handedDomain() throws {
+        var cluster = QueuedCluster(nodes: 7)
+        for (index, rack) in ["a", "b", "b", "b", "c", "e", "d"].enumerated() {
+            cluster.nodes[index].labels = ["rack": rack]
+        }
+        for (name, nodes) in [("v", 0..<2), ("w", 2..<6)] {
+            let gang = PodGroupKey(namespace: "ml", name: name)
+            cluster.groups.append(PodGroup(key: gang, minMember: nodes.count))
+            for node in nodes { cluster.run("\(name)-\(node)", 8, on: "n\(node)") { $0.group = gang } }
+        }
+        cluster.run("small", 4, on: "n6") { $0.priority = -1 }
+        cluster.run("neighbour", 4, on: "n6") { $0.priority = 100 }
+        for (name, count, priority) in [("g", 8, 40), ("h", 8, 30), ("k", 4, 20)] {
+            var group = PodGroup(key: PodGroupKey(namespace: "ml", name: name), minMember: 1)
+            group.exclusiveAxis = .label("rack")
+            cluster.groups.append(group)
+            cluster.wait(name, count, hours: 0) { ($0.group, $0.priority) = (group.key, Int32(priority)) }
+        }
+        cluster.wait("last", 8, hours: 0) { ($0.priority, $0.constraints.nodeSelector) = (10, ["rack": "e"]) }
+        let plan = try cluster.plan()
+        #expect(plan.setAside.isEmpty && plan.preemptions.count == 4)
+        #expect(Self.victims(plan) == ["small", "w-2", "w-3", "w-4", "w-5"])
+    }
+
     @Test("it does not count on victims that kube-scheduler may not choose")
     func foreignPreemptor() throws {
         var cluster = Self.cluster()

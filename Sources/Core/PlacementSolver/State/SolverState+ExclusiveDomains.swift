@@ -34,13 +34,13 @@ extension SolverState {
         for group in self.groups.exclusiveGroups { self.claimOwnDomains(group) }
     }
 
-    /// Like `reclaimExclusiveDomains`, for the domains of one gang.
-    package mutating func reclaimExclusiveDomains(of top: Int) {
+    /// Like `reclaimExclusiveDomains`, for the domains of these gangs.
+    package mutating func reclaimExclusiveDomains(of tops: [Int]) {
         guard self.groups.hasExclusiveGroups else { return }
-        let own: Set<PodGroupKey> = Set(self.groups.subtree(of: top).map { self.groups.groups[$0].key })
+        let own: Set<PodGroupKey> = Set(tops.flatMap(self.groups.subtree(of:)).map { self.groups.groups[$0].key })
         self.log.append(.unclaimed(self.exclusiveOwners))
         self.exclusiveOwners = self.exclusiveOwners.filter { !own.contains($0.value) }
-        self.claimExclusive(top)
+        for top in tops { self.claimExclusive(top) }
     }
 
     /// The axes on which the pod's group, or a group above it, needs a domain for itself.

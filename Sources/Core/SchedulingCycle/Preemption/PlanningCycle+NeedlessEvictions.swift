@@ -27,6 +27,10 @@ extension PlanningCycle {
         disruptions.flatMap(\.pods).compactMap(self.snapshot.podIndex)
     }
 
+    private static func gangs(of holds: [NodeHolds.Hold]) -> [Int] {
+        holds.compactMap { if case .group(let top) = $0.unit.subject { top } else { nil } }
+    }
+
     private func nodes(of pods: [Int]) -> NodeBitset {
         NodeBitset(capacity: self.state.nodeCount, members: pods.compactMap(self.state.node(of:)))
     }
@@ -71,7 +75,7 @@ extension PlanningCycle {
 
         later.cancel(holds.flatMap(\.pods), in: &self.state)
         later.reserve(Array(places.joined()), in: &self.state)
-        self.state.moveExclusiveDomains(with: holds)
+        self.state.reclaimExclusiveDomains(of: Self.gangs(of: holds))
         later.expect(unusable.filter { !spared.contains($0) }, true)
         (self.reservations, self.holds.all) = (later, all)
         self.preemption.victimGroups.subtract(spared.map { self.state.groups.topGroupByPod[$0] })
@@ -127,7 +131,7 @@ extension PlanningCycle {
         }
         let places: [Places] = later.looking(at: &self.state, for: holds.map(\.unit.subject), on: nodes) { state in
             for pod in booked { state.release(pod) }
-            state.moveExclusiveDomains(with: holds)
+            state.reclaimExclusiveDomains(of: Self.gangs(of: holds))
             var places: [Places] = Array(repeating: [], count: holds.count)
             // Those with victims have the first right to them.
             for index in holds.indices.sorted(by: { !holds[$0].awaited.isEmpty && holds[$1].awaited.isEmpty }) {
@@ -206,12 +210,5 @@ extension PlanningCycle {
                 : pods[pod].replica != nil || Int64(pods[pod].stopCost.graceSeconds) > seconds
             return isSlow && !victims.contains(pod)
         }.sorted()
-    }
-}
-
-extension SolverState {
-    /// Lets the gangs of these holds own only the domains in which they have members now.
-    fileprivate mutating func moveExclusiveDomains(with holds: [NodeHolds.Hold]) {
-        for case .group(let top) in holds.map(\.unit.subject) { self.reclaimExclusiveDomains(of: top) }
     }
 }
