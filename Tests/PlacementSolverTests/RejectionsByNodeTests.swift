@@ -28,6 +28,15 @@ struct RejectionsByNodeTests {
         }
     }
 
+    @Test("equal nodes differ if the pod may use other devices on each")
+    func deviceChoices() {
+        var pod = PodState.gpu("p", count: 1)
+        pod.constraints.deviceChoices = [NodeName("a"): [DeviceSet([0])], NodeName("b"): [DeviceSet([1])]]
+        let pods: [PodState] = [.gpu("on-a", count: 1, on: "a"), .gpu("on-b", count: 1, on: "b"), pod]
+        var state = SolverState(ClusterSnapshot(nodes: [.gpu("a", count: 2), .gpu("b", count: 2)], pods: pods))
+        #expect(state.rejectionsByNode(2).nodes(where: \.isEmpty) == [1])
+    }
+
     @Test("equal nodes differ if a single device, or a member of the pod's own gang, makes the difference")
     func differences() {
         let group = PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: 1)

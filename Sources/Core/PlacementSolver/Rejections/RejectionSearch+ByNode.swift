@@ -7,6 +7,7 @@ extension RejectionSearch {
         var rejections = NodeRejections(nodeCount: state.nodeCount)
         let hasNeighbours = state.needsNeighbourCheck(self.pod, self.shape)
         if hasNeighbours && !others.isEmpty || state.classes.rules[self.shape].holdsPortsOrVolumes
+            || state.classes.rules[self.shape].choosesDevices
             || state.isCoupled(state.classes.shapes[self.shape].claims)
         {
             for node in 0..<state.nodeCount { rejections.append(self.rejectionsAfterPlacing(others, on: node, &state)) }
