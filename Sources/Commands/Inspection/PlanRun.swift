@@ -267,11 +267,11 @@ package struct PlanRun: Sendable {
                 allowingSpotTo: found.isEmpty || !settings.isUnwritten
                     ? [] : snapshot.pods.filter { $0.node == nil }.map(\.key))
             var progress: DryRun.Progress = DryRun.Progress(snapshot, findings: known)
-            var published = try self.plan(&progress, by: run)
+            var published = try self.plan(&progress, by: run, cluster)
             var notices: [InputDoubt] = []
             while let fewer = snapshot.withoutPods(behindPendingOnesOf: cluster.orderedSets, in: published, &notices) {
                 (snapshot, progress) = (fewer, DryRun.Progress(fewer, findings: known))
-                published = try self.plan(&progress, by: run)
+                published = try self.plan(&progress, by: run, cluster)
             }
             if !pools.isEmpty, let fewer = snapshot.withoutUncreatedPods(of: cluster.queued, in: published.plan) {
                 var created: DryRun.Progress = DryRun.Progress(fewer, findings: known)
@@ -328,7 +328,9 @@ package struct PlanRun: Sendable {
     }
 
     /// Plans as deeply as the request needs.
-    private func plan(_ progress: inout DryRun.Progress, by run: DryRun) throws(RefusedPlan) -> PublishedPlan {
+    private func plan(
+        _ progress: inout DryRun.Progress, by run: DryRun, _ cluster: ImportedCluster
+    ) throws(RefusedPlan) -> PublishedPlan {
         if self.request.drain != nil { return try run.plan(&progress, .moves) }
         guard let name = self.request.explain else {
             return try run.plan(&progress, self.request.listsQueue ? .reasons : .everything)
@@ -336,8 +338,8 @@ package struct PlanRun: Sendable {
         let unplanned: PlanReport = PlanReport(plan: Plan(), snapshot: progress.snapshot)
         let subjects: [PlanReport.Subject] = unplanned.subjects(called: name, in: self.request.explainNamespace)
         guard subjects.count == 1, let namespace = subjects[0].name.split(separator: "/").first else {
-            // Only a node's answer has savings. Other names are Kueue's, or misspelt.
-            return try run.plan(&progress, unplanned.nodeName(in: name) == nil ? .reasons : .everything)
+            let isUnknown: Bool = unplanned.nodeName(in: name) == nil && cluster.queued.isEmpty
+            return try run.plan(&progress, isUnknown ? .reasons : .everything)
         }
         return try run.plan(&progress, .fixes(namespace: String(namespace)))
     }
