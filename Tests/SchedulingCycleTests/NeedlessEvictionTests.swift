@@ -138,7 +138,9 @@ struct NeedlessEvictionTests {
         cluster.pods.removeAll { $0.key.name == "early" }
         cluster.wait("first", 2, hours: 0) { $0.priority = 21 }
         cluster.wait("second", 2, hours: 0) { $0.priority = 20 }
-        #expect(Self.victims(try cluster.plan()) == ["gang-0", "gang-1"])
+        let plan = try cluster.plan()
+        #expect(Self.victims(plan) == ["gang-0", "gang-1"])
+        #expect(plan.pending.filter { $0.fix != nil }.map(\.pod.name) == ["late"])
     }
 
     @Test("a victim stays if a later one on its node frees enough")

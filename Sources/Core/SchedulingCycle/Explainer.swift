@@ -284,6 +284,15 @@ struct Explainer {
         )
     }
 
+    /// The pods whose fix is to evict any of these victims.
+    func pods(among pods: [Int], advisedToEvict victims: Set<PodKey>) -> [Int] {
+        pods.filter { pod in
+            guard case .preempt(let own, _)? = self.explanationNumber(of: pod).flatMap({ self.answers[$0].fix })
+            else { return false }
+            return own.contains(where: victims.contains)
+        }
+    }
+
     /// Sets or removes the fix for pods that are already explained.
     mutating func setFix(_ fix: Fix?, of pods: [Int]) {
         for pod in pods {

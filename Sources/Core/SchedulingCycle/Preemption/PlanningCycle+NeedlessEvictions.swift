@@ -79,6 +79,8 @@ extension PlanningCycle {
         later.expect(unusable.filter { !spared.contains($0) }, true)
         (self.reservations, self.holds.all) = (later, all)
         self.preemption.victimGroups.subtract(spared.map { self.state.groups.topGroupByPod[$0] })
+        let keys: Set<PodKey> = Set(disruptions.flatMap(\.pods))
+        self.explainer.setFix(nil, of: self.explainer.pods(among: later.pods, advisedToEvict: keys))
         self.explainer.setFix(self.fix(evicting: holds[0].awaited), of: holds[0].pods)
         return true
     }
