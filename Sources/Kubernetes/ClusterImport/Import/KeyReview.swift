@@ -147,10 +147,7 @@ package enum KeyReview {
     /// - Parameter limit: The most letters to add and remove.
     private static func nearestKey(to key: String, within limit: Int) -> String? {
         let letters: [UInt8] = Array(key.lowercased().utf8)
-        // The count spares most keys the slower comparison.
-        guard letters.count < 64, letters.prefix(5).count(where: "berth".utf8.contains) >= min(4, letters.count - 1),
-            Array("berth".utf8).difference(from: letters.prefix(5)).count <= 2
-        else { return nil }
+        guard letters.count < 64, Array("berth".utf8).difference(from: letters.prefix(5)).count <= 2 else { return nil }
         let distances: [(Int, String)] = self.rules.keys.map { (Array($0.utf8).difference(from: letters).count, $0) }
         return distances.filter { $0.0 <= limit }.min { $0 < $1 }?.1
     }
