@@ -30,14 +30,15 @@ extension SolverState {
         let changed = ChangedPositions(changes, in: self.snapshot)
         guard self.canUpdateInPlace(changes, changed), self.renumberNodes(for: changes, changed) else {
             self.snapshot.apply(changes)
-            return self.compile(self.snapshot)
+            return self.compileAnew()
         }
         self.rebook(changes, changed)
         // If pods contradict each other, the result depends on the order of booking, which is different in an update.
-        return self.claims.hasContradictions ? self.compile(self.snapshot) : .inPlace
+        return self.claims.hasContradictions ? self.compileAnew() : .inPlace
     }
 
-    private mutating func compile(_ snapshot: ClusterSnapshot) -> UpdateResult {
+    private mutating func compileAnew() -> UpdateResult {
+        let snapshot: ClusterSnapshot = self.snapshot
         self = SolverState(snapshot)
         if self.claims.hasContradictions, snapshot.hasFixedSlots { self = SolverState(snapshot.withFixedSlots) }
         return .compiledAnew
