@@ -338,8 +338,8 @@ package struct PlanRun: Sendable {
         let unplanned: PlanReport = PlanReport(plan: Plan(), snapshot: progress.snapshot)
         let subjects: [PlanReport.Subject] = unplanned.subjects(called: name, in: self.request.explainNamespace)
         guard subjects.count == 1, let namespace = subjects[0].name.split(separator: "/").first else {
-            let isUnknown: Bool = unplanned.nodeName(in: name) == nil && cluster.queued.isEmpty
-            return try run.plan(&progress, isUnknown ? .reasons : .everything)
+            let needsOnlyReasons: Bool = unplanned.nodeName(in: name) == nil && cluster.queued.isEmpty
+            return try run.plan(&progress, needsOnlyReasons ? .reasons : .everything)
         }
         return try run.plan(&progress, .fixes(namespace: String(namespace)))
     }

@@ -17,7 +17,7 @@ struct NodeIndexes: Sendable {
     /// Nodes by free claimable devices. Empty if the cluster has none.
     private(set) var claimable: FreeUnitIndex
     /// A cached hash of each node's size and device loads; 0 if the node has changed since the hash was computed.
-    private(set) var fingerprintByNode: [UInt64]
+    private(set) var deviceFingerprintByNode: [UInt64]
     private(set) var useByNode: [DeviceUse]
     /// The sums over the nodes in use.
     private var inUse: (idleThousandths: Int, deviceCount: Int) = (0, 0)
@@ -44,7 +44,7 @@ struct NodeIndexes: Sendable {
         self.parts = Array(repeating: nil, count: poolRowCount)
         self.bystanders = FreeUnitIndex(nodeCount: nodeCount)
         self.claimable = FreeUnitIndex(nodeCount: hasClaimableDevices ? nodeCount : 0)
-        self.fingerprintByNode = Array(repeating: 0, count: nodeCount)
+        self.deviceFingerprintByNode = Array(repeating: 0, count: nodeCount)
     }
 
     /// - Parameters:
@@ -52,7 +52,7 @@ struct NodeIndexes: Sendable {
     ///   - counts: Nil if no node has claimable devices.
     @inline(__always)
     mutating func update(_ node: Int, _ devices: DeviceTable, freeAmount: Int64, claimable counts: ClaimableCounts?) {
-        self.fingerprintByNode[node] = 0
+        self.deviceFingerprintByNode[node] = 0
         let level = FreeUnitIndex.level(of: freeAmount)
         var total = 0
         var use = DeviceUse()
@@ -113,7 +113,7 @@ struct NodeIndexes: Sendable {
         if self.hasClaimableDevices { self.claimable.apply(shift) }
         self.nodeCount += shift.growth
         // The hashes contain the numbers of device layouts, which may have moved too.
-        self.fingerprintByNode = Array(repeating: 0, count: self.nodeCount)
+        self.deviceFingerprintByNode = Array(repeating: 0, count: self.nodeCount)
     }
 
     /// Builds the `PartIndex` of a row, unless it already exists.
@@ -128,7 +128,9 @@ struct NodeIndexes: Sendable {
         self.parts[row] = index
     }
 
-    mutating func keepFingerprint(_ fingerprint: UInt64, of node: Int) { self.fingerprintByNode[node] = fingerprint }
+    mutating func keepDeviceFingerprint(_ fingerprint: UInt64, of node: Int) {
+        self.deviceFingerprintByNode[node] = fingerprint
+    }
 }
 
 extension DeviceTable {

@@ -164,8 +164,8 @@ struct Occupancy: Sendable {
 
     mutating func indexParts(of row: Int) { self.indexes.addParts(of: row, self.devices) }
 
-    mutating func keepFingerprint(_ fingerprint: UInt64, of node: Int) {
-        self.indexes.keepFingerprint(fingerprint, of: node)
+    mutating func keepDeviceFingerprint(_ fingerprint: UInt64, of node: Int) {
+        self.indexes.keepDeviceFingerprint(fingerprint, of: node)
     }
 
     // MARK: Updates

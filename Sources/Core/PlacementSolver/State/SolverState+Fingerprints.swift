@@ -26,15 +26,15 @@ extension SolverState {
     mutating func deviceFingerprint(of node: Int) -> UInt64 {
         // A device that several nodes reach may be taken without a change to the other nodes, so the cached value
         // cannot be used.
-        if self.claims.hasRemoteDevices { return self.computedFingerprint(of: node) }
-        let known = self.occupancy.indexes.fingerprintByNode[node]
+        if self.claims.hasRemoteDevices { return self.computedDeviceFingerprint(of: node) }
+        let known = self.occupancy.indexes.deviceFingerprintByNode[node]
         if known != 0 { return known }
-        let fingerprint = self.computedFingerprint(of: node)
-        self.occupancy.keepFingerprint(fingerprint, of: node)
+        let fingerprint = self.computedDeviceFingerprint(of: node)
+        self.occupancy.keepDeviceFingerprint(fingerprint, of: node)
         return fingerprint
     }
 
-    func computedFingerprint(of node: Int) -> UInt64 {
+    func computedDeviceFingerprint(of node: Int) -> UInt64 {
         var mixed: UInt64 = 0x9E37_79B9_7F4A_7C15
         func mix(_ word: Int64) { mixed.mix(word) }
         for place in node * self.cluster.rowCount..<(node + 1) * self.cluster.rowCount {

@@ -140,9 +140,9 @@ extension SolverState {
                     "free units of node \(node) differ from a fresh count")
             }
         }
-        for node in 0..<self.nodeCount where self.occupancy.indexes.fingerprintByNode[node] != 0 {
+        for node in 0..<self.nodeCount where self.occupancy.indexes.deviceFingerprintByNode[node] != 0 {
             precondition(
-                self.occupancy.indexes.fingerprintByNode[node] == self.computedFingerprint(of: node),
+                self.occupancy.indexes.deviceFingerprintByNode[node] == self.computedDeviceFingerprint(of: node),
                 "cached hash of node \(node) is stale")
         }
         for (row, index) in self.occupancy.indexes.units.enumerated() {

@@ -4,6 +4,7 @@ package import SchedulingModel
 extension SolverState {
     /// The pod's labels that some required affinity term, anti-affinity term or spread constraint selects by.
     package func selectedLabels(of pod: Int) -> [String: String] {
+        // A closure would copy the state.
         var labels: [String: String] = [:]
         for (key, value) in self.snapshot.pods[pod].labels where self.counters.selects(by: key) { labels[key] = value }
         return labels

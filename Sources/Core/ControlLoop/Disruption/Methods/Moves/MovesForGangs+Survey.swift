@@ -21,7 +21,7 @@ extension MovesForGangs {
             !Self.isOutranked(view.stayingMembers(of: gang).map(\.state.priority).max() ?? .min, in: plan)
                 && self.isWorthGathering(gang, in: plan, view)
         }
-        // Each turn costs an analysis, so none goes to a workload that no move can help.
+        // Further turns cost further analyses, so none goes to an outranked workload.
         let queue: [QueueEntry] = self.waitingWorkloads(plan, bought, view).filter {
             !Self.isOutranked($0.priority, in: plan)
         }
