@@ -219,8 +219,10 @@ public struct ReplacementPlanner: Sendable {
     // MARK: Trials
 
     /// Tries `trialLimit` machine types that are large enough, and then the present type in up to three zones.
+    ///
+    /// - Parameter intruders: Waiting pods that would get the new nodes before the workload.
     package func firstThatFits(
-        _ offers: [Offer], _ workload: Workload, in trial: Trial, pools: [NodePool]
+        _ offers: [Offer], _ workload: Workload, in trial: Trial, pools: [NodePool], after intruders: [PodState] = []
     ) throws(RefusedPlan) -> Offer? {
         let snapshot: ClusterSnapshot = trial.snapshot
         let offers = self.preferringOtherMarkets(offers, workload, in: snapshot)
@@ -238,9 +240,24 @@ public struct ReplacementPlanner: Sendable {
         for offer in firsts + sameType.prefix(3) where tried.insert(offer).inserted {
             let replaced = offer.minCount == nil ? workload : workload.replacing(offer.count)
             let new = Self.nodes(of: offer, count: offer.count, labels: old, pools)
-            if !new.isEmpty, try self.places(of: replaced, onto: new, in: trial) != nil { return offer }
+            guard !new.isEmpty else { continue }
+            let taken: Trial = try Self.starting(intruders, on: new, in: trial)
+            if try self.places(of: replaced, onto: new, in: taken) != nil { return offer }
         }
         return nil
+    }
+
+    /// The trial once these waiting pods have taken what they can of the new nodes.
+    private static func starting(
+        _ pods: [PodState], on new: [NodeState], in present: Trial
+    ) throws(RefusedPlan) -> Trial {
+        let takers: [PodKey] = pods.filter { pod in new.contains { $0.runs(pod) } }.map(\.key)
+        guard !takers.isEmpty else { return present }
+        var trial: Trial = present
+        trial.nodes += new
+        trial.withheld = Set(trial.pods.filter { $0.node == nil && $0.standIn == nil }.map(\.key)).subtracting(takers)
+        trial.start(try trial.starts())
+        return trial
     }
 
     /// Whether `firstThatFits` would try any of the offers. This costs no plan.

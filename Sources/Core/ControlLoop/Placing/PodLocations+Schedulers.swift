@@ -74,6 +74,11 @@ extension ControlLoopConfiguration {
         pod.isPreemptedForByBerth || self.isDryRun || self.foreignPods != nil
     }
 
+    /// Whether this waiting pod can get a node that Berth keeps for other work. The extender lets single pods without devices pass.
+    func ignoresHolds(_ pod: ObservedPod) -> Bool {
+        self.isForeign(pod) || self.isPlacedByOthers(pod) && pod.state.group == nil && pod.state.deviceCount == 0
+    }
+
     /// Whether a kube-scheduler chooses the node of this waiting pod.
     func isPlacedByOthers(_ pod: ObservedPod) -> Bool {
         self.foreignPods?.contains(pod.state.key) ?? (pod.mechanism == .scheduler)

@@ -150,7 +150,8 @@ struct Replacements: Sendable {
             trialCount += 1
             let isEmptied: Bool = workload.isDrifted ? false : try trials.fitsWithoutAccelerators(workload)
             guard !isEmptied,
-                let offer = try planner.firstThatFits(offers, workload, in: trials.settled(), pools: pools),
+                let offer = try planner.firstThatFits(
+                    offers, workload, in: trials.settled(), pools: pools, after: trials.intruders(beside: workload)),
                 let pool = pools.firstIndex(where: { $0.name == offer.offering.pool })
             else {
                 self.pause(first, of: workload, until: view.now + Self.pauseMillis, view)
@@ -221,6 +222,14 @@ struct Replacements: Sendable {
             guard !self.anchors.isDisjoint(with: workload.pods.map(\.key)) else { return nil }
             return Set(self.view.stayingPods(self.anchors).compactMap(\.node)).subtracting(
                 workload.pods.compactMap(\.node))
+        }
+
+        /// The waiting pods that kube-scheduler would bind to a new node at once. A drifted node has to go, even if that takes
+        /// a machine for them too.
+        func intruders(beside workload: ReplacementPlanner.Workload) -> [PodState] {
+            guard !workload.isDrifted else { return [] }
+            return self.plan.pending.compactMap { self.view.pods[$0.pod] }
+                .filter(self.view.configuration.ignoresHolds).map { self.planned($0.state) }
         }
 
         /// Whether the work could leave its accelerators for nodes without any. Its node is then emptied, not replaced.
