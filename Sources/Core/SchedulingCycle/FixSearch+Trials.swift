@@ -21,18 +21,20 @@ extension FixSearch {
         mutating func fittingNodes() -> [Int] { self.search.state.rejectionsByNode(self.pod).nodes(where: \.isEmpty) }
     }
 
-    /// The steps for compiling one node or pod.
+    /// The steps for one node or pod that a trial considers.
     private static let compileSteps = 32
     /// A gang with more shapes of members than this is tried on the whole cluster.
     private static let shapeLimit = 8
 
     /// A trial for `pod` in which `change` is applied to `changed`.
     mutating func trial(for pod: Int, changing changed: Set<Int>, by change: (inout PodState) -> Void) -> Trial {
-        self.trial(for: pod, on: Array(self.snapshot.nodes.indices), adding: [], changing: changed, by: change)
+        self.trial(for: pod, on: self.snapshot.nodes, beside: self.podsWithNode(), changing: changed, by: change)
     }
 
     /// A trial with `count` empty nodes like `pattern`. A new node has the pattern's labels, except for the hostname,
     /// so it joins the same domains.
+    ///
+    /// - Precondition: The pod's workload does not fit without new nodes.
     mutating func trial(for pod: Int, adding count: Int, like pattern: Int) -> Trial {
         var added: [NodeState] = []
         var number = 0
@@ -41,8 +43,20 @@ extension FixSearch {
             let node = self.newNode(number: number, like: pattern)
             if self.snapshot.nodeIndex(of: node.name) == nil { added.append(node) }
         }
-        let nodes = self.nodesThatMatter(to: pod) ?? Array(self.snapshot.nodes.indices)
-        return self.trial(for: pod, on: nodes, adding: added, changing: []) { _ in }
+        if let nodes = self.nodesThatMatter(to: pod) {
+            return self.trial(
+                for: pod, on: nodes.map { self.snapshot.nodes[$0] } + added,
+                beside: nodes.flatMap(self.state.pods(on:)))
+        }
+        var (nodes, others): ([NodeState], [Int]) = (self.snapshot.nodes, self.podsWithNode())
+        if let related = self.pods(relatedToSingle: pod, among: others) {
+            // The other pods were read, so they count too.
+            self.stepsLeft -= Self.compileSteps * (others.count - related.count)
+            others = related
+            // The present nodes stay for their domains. They would seem to have room without their pods.
+            for index in nodes.indices { nodes[index].allocatable[.pods] = 0 }
+        }
+        return self.trial(for: pod, on: nodes + added, beside: others)
     }
 
     /// A node like `pattern` with a new name. The requests of DaemonSet pods are subtracted from its capacity.
@@ -87,11 +101,29 @@ extension FixSearch {
         return list
     }
 
+    private func podsWithNode() -> [Int] {
+        var pods: [Int] = []
+        // A closure would copy the state.
+        for pod in self.snapshot.pods.indices where self.state.node(of: pod) != nil { pods.append(pod) }
+        return pods
+    }
+
+    /// The pods that may decide whether a pod fits on an empty node: those that its rules select, and those that keep others
+    /// away. Nil if any pod may, through a gang, an exclusive domain, a claim or a volume.
+    private func pods(relatedToSingle pod: Int, among others: [Int]) -> [Int]? {
+        let pods: [PodState] = self.snapshot.pods
+        guard self.state.groups.topGroupByPod[pod] < 0, !self.state.hasExclusiveOwners, !pods[pod].claimsDevices,
+            !pods[pod].holdsPortsOrVolumes
+        else { return nil }
+        let terms: [PodAffinityTerm] = pods[pod].requiredTerms
+        return others.filter { pods[$0].keepsOthersAway || terms.contains(where: pods[$0].matches) }
+    }
+
     private mutating func trial(
-        for pod: Int, on nodes: [Int], adding added: [NodeState], changing changed: Set<Int>,
-        by change: (inout PodState) -> Void
+        for pod: Int, on nodes: [NodeState], beside others: [Int], changing changed: Set<Int> = [],
+        by change: (inout PodState) -> Void = { _ in }
     ) -> Trial {
-        let kept = Set(nodes.flatMap(self.state.pods(on:)) + self.workload(of: pod)).sorted()
+        let kept = Set(others + self.workload(of: pod)).sorted()
         let pods = kept.map { index in
             var pod = self.currentPod(index)
             if changed.contains(index) { change(&pod) }
@@ -100,7 +132,7 @@ extension FixSearch {
         let tree = self.state.groups
         let tops = Set(kept.map { tree.topGroupByPod[$0] }).filter { $0 >= 0 }.sorted()
         let snapshot = ClusterSnapshot(
-            nodes: nodes.map { self.snapshot.nodes[$0] } + added, pods: pods,
+            nodes: nodes, pods: pods,
             groups: tops.flatMap(tree.subtree(of:)).map { tree.groups[$0] }, topology: self.snapshot.topology)
         self.stepsLeft -= Self.compileSteps * (snapshot.nodes.count + pods.count)
         return Trial(

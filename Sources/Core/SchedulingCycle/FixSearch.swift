@@ -22,7 +22,7 @@ struct FixSearch {
     /// The maximum number of pods to move.
     static let moveLimit = 3
     /// The maximum number of node types that are tried for a pod whose constraints depend on other pods. Each trial
-    /// compiles the whole cluster again.
+    /// reads the whole cluster.
     private static let newNodeTrials = 2
     /// The step limit of the exhaustive search each time a gang is tried on a changed state.
     static let gangStepLimit = 2_000

@@ -107,12 +107,12 @@ struct Neighbours: Sendable {
 }
 
 extension PodState {
-    fileprivate func matches(_ term: PodAffinityTerm) -> Bool {
+    func matches(_ term: PodAffinityTerm) -> Bool {
         term.matches(namespace: self.key.namespace, labels: self.labels)
     }
 
     /// The terms that select other pods for required affinity, anti-affinity and topology spread.
-    fileprivate var requiredTerms: [PodAffinityTerm] {
+    var requiredTerms: [PodAffinityTerm] {
         guard let rules = self.boxedConstraints?.value else { return [] }
         let spread = rules.topologySpread.filter(\.isRequired).map {
             PodAffinityTerm(selector: $0.selector, namespaces: [self.key.namespace], topologyKey: $0.topologyKey)
