@@ -70,16 +70,17 @@ public struct CapacityPlanner: Sendable {
             for: (demand.gangs.map(\.pods) + demand.singles.map { [$0] }).map { $0.map { snapshot.pods[$0] } })
         let start = AvailableOfferings(pools: labeled, blocked: blocked, atSeconds: now)
         let whole = PurchaseWave(gangs: demand.gangs, singles: demand.singles)
-        var purchases = try self.plan([whole], of: demand, empty, plan, start, atSeconds: now)
-        let isScarce: Bool =
-            !purchases.aboveGuarantee.isEmpty
-            || purchases.unserved.contains {
-                $0.reason == .spendLimitReached || !$0.fullPools.isEmpty && !purchases.purchases.isEmpty
-            }
-        if isScarce {
-            purchases = try self.plan(whole.inTurns(snapshot), of: demand, empty, plan, start, atSeconds: now)
+        var (purchases, bought): (PurchasePlan, PurchaseTrial) = try self.plan(
+            [whole], of: demand, empty, plan, start, atSeconds: now)
+        let meetsLimit: Bool = purchases.unserved.contains {
+            $0.reason == .spendLimitReached || !$0.fullPools.isEmpty && !purchases.purchases.isEmpty
         }
-        guard case let refused = purchases.aboveGuarantee, !refused.isEmpty else { return purchases }
+        var refused: [PendingPod] = meetsLimit ? [] : try bought.aboveGuarantee(among: whole.pods)
+        if meetsLimit || !refused.isEmpty {
+            (purchases, bought) = try self.plan(whole.inTurns(snapshot), of: demand, empty, plan, start, atSeconds: now)
+            refused = try bought.aboveGuarantee(among: whole.pods)
+        }
+        guard !refused.isEmpty else { return purchases }
         // The machines were chosen for the refused pods too, so smaller ones may do.
         var fewer: Trial = trial
         fewer.withheld.formUnion(refused.map(\.pod))
@@ -93,7 +94,7 @@ public struct CapacityPlanner: Sendable {
     private func plan(
         _ waves: [PurchaseWave], of demand: CapacityDemand, _ empty: PurchaseTrial, _ plan: Plan,
         _ start: AvailableOfferings, atSeconds now: Int64?
-    ) throws(RefusedPlan) -> PurchasePlan {
+    ) throws(RefusedPlan) -> (PurchasePlan, PurchaseTrial) {
         let snapshot: ClusterSnapshot = empty.original
         let scopes = PurchaseScopes(snapshot, start, self)
         var (available, trial, refusals, bound) = (start, empty, UnservedReasons(), 0.0)
@@ -122,10 +123,9 @@ public struct CapacityPlanner: Sendable {
         if self.provesBound, !demand.gangs.isEmpty {
             bound = max(bound, self.lowerBound(demand, plan, start, trial))
         }
-        var purchases: PurchasePlan = trial.purchasePlan(
+        let purchases: PurchasePlan = trial.purchasePlan(
             demand: demand, available: available, interruptions: self.interruptions, refusals: refusals, bound: bound)
-        purchases.aboveGuarantee = try trial.aboveGuarantee(among: waves.flatMap(\.pods))
-        return purchases
+        return (purchases, trial)
     }
 
     /// Single pods get only what the gangs leave of their nodes, because their own nodes may be cheaper.
