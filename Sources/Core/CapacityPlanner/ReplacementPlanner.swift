@@ -251,11 +251,17 @@ public struct ReplacementPlanner: Sendable {
     private static func starting(
         _ pods: [PodState], on new: [NodeState], in present: Trial
     ) throws(RefusedPlan) -> Trial {
-        let takers: [PodKey] = pods.filter { pod in new.contains { $0.runs(pod) } }.map(\.key)
+        let takers: Set<PodKey> = Set(pods.filter { pod in new.contains { $0.runs(pod) } }.map(\.key))
         guard !takers.isEmpty else { return present }
         var trial: Trial = present
         trial.nodes += new
-        trial.withheld = Set(trial.pods.filter { $0.node == nil && $0.standIn == nil }.map(\.key)).subtracting(takers)
+        for (index, pod) in present.pods.enumerated() where pod.node == nil && pod.standIn == nil {
+            if takers.contains(pod.key) {
+                trial.pods[index].schedulingPhase = .pending
+            } else {
+                trial.withheld.insert(pod.key)
+            }
+        }
         trial.start(try trial.starts())
         return trial
     }

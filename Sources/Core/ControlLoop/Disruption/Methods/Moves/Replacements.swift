@@ -224,12 +224,17 @@ struct Replacements: Sendable {
                 workload.pods.compactMap(\.node))
         }
 
-        /// The waiting pods that kube-scheduler would bind to a new node at once. A drifted node has to go, even if that takes
+        /// The waiting pods that another scheduler would bind to a new node at once. A drifted node has to go, even if that takes
         /// a machine for them too.
         func intruders(beside workload: ReplacementPlanner.Workload) -> [PodState] {
             guard !workload.isDrifted else { return [] }
-            return self.plan.pending.compactMap { self.view.pods[$0.pod] }
-                .filter(self.view.configuration.ignoresHolds).map { self.planned($0.state) }
+            return self.snapshot.pods.filter { pod in
+                switch pod.schedulingPhase {
+                case .foreignScheduler: true
+                case .pending: self.view.pods[pod.key].map(self.view.configuration.ignoresHolds) == true
+                case .bound, .gatedElsewhere, .invalid: false
+                }
+            }
         }
 
         /// Whether the work could leave its accelerators for nodes without any. Its node is then emptied, not replaced.
