@@ -92,6 +92,20 @@ struct PurchaseTests {
         #expect(shapes(apart: true) == 3)
     }
 
+    @Test("a pod gets its node in a zone from which no running pod keeps it away")
+    func repelled() throws {
+        let zone = "topology.kubernetes.io/zone"
+        var running = PodState.gpu("running", count: 1, on: "n0")
+        let selector = LabelSelector([LabelRequirement(key: "app", .isIn(["new"]))])
+        running.constraints.requiredPodAntiAffinity = [.init(selector: selector, namespaces: ["ml"], topologyKey: zone)]
+        var waiting = PodState.gpu("waiting", count: 1)
+        waiting.labels = ["app": "new"]
+        let plan = try Shop.purchases(
+            pods: [running, waiting], nodes: [.gpu("n0", count: 1, labels: [zone: "a"])],
+            pools: [Shop.pool([self.small, Shop.offering("box-1", price: 2_000_000, gpus: 1, zone: "b")])])
+        #expect(plan.lines == ["1 x box-1 on-demand in b"])
+    }
+
     @Test("if the exact size does not exist, a larger node is bought")
     func biggerBox() throws {
         let plan = try Shop.purchases(pods: [.gpu("a", count: 3)], pools: [Shop.pool([self.small, self.large])])

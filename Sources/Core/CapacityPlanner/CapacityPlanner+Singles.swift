@@ -164,25 +164,34 @@ extension CapacityPlanner {
     /// The maximum number of trials in `buyZoneByZone`.
     private static let zoneTrialLimit = 12
 
-    /// Tries the cheapest offering of each zone for the pods that their rules still keep pending, such as a required pod
-    /// affinity.
+    /// Tries the cheapest offering of each zone for the pods that a rule between pods still keeps pending: their own, or
+    /// another pod's anti-affinity.
     private func buyZoneByZone(
         _ pods: [Int], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
     ) throws(RefusedPlan) {
-        let tied = pods.filter { trial.isPending($0) && trial.original.pods[$0].looksAtOtherPods }
+        let (all, waiting): ([PodState], [Int]) = (trial.original.pods, pods.filter(trial.isPending))
+        guard !waiting.isEmpty else { return }
+        // A term about one host keeps no pod off a new node.
+        let repelling: Set<PodAffinityTerm> = Set(
+            all.filter(\.keepsOthersAway).flatMap(\.constraints.requiredPodAntiAffinity)
+                .filter { $0.topologyKey != "kubernetes.io/hostname" })
+        let tied: [Int] = waiting.filter { pod in
+            all[pod].looksAtOtherPods
+                || repelling.contains { $0.matches(namespace: all[pod].key.namespace, labels: all[pod].labels) }
+        }
         var trialsLeft = Self.zoneTrialLimit
         for shape in DemandShape.shapes(of: tied, in: trial.original) {
             var progressed = true
             while progressed {
                 progressed = false
                 for offering in self.cheapestByZone(for: shape.pod, available) {
-                    let waiting = trial.placedCount(of: shape.pods)
-                    guard trialsLeft > 0, waiting < shape.pods.count else { break }
+                    let placed = trial.placedCount(of: shape.pods)
+                    guard trialsLeft > 0, placed < shape.pods.count else { break }
                     trialsLeft -= 1
                     var attempt = trial
                     attempt.add([available.launch(of: offering, count: 1)], for: nil)
                     try attempt.replan()
-                    guard attempt.placedCount(of: shape.pods) > waiting else { continue }
+                    guard attempt.placedCount(of: shape.pods) > placed else { continue }
                     attempt.dropUnusedNodes()
                     available.take(used: attempt.usedNodes)
                     trial = attempt
