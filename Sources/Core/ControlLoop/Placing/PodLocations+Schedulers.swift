@@ -42,11 +42,14 @@ extension ObservedPod {
     package var isForeign: Bool { self.mechanism == .scheduler && !self.isPinnedByUs && !self.asksExtender }
 
     /// Whether Berth, and so not kube-scheduler, evicts for this waiting pod. That holds for the pods that Berth places:
-    /// through the gate, as their scheduler, or through the extender, which lets single pods without devices pass.
+    /// through the gate, as their scheduler, or through the extender.
     var isPreemptedForByBerth: Bool {
         self.mechanism != .scheduler
-            || self.asksExtender && !self.isPinnedByUs && (self.state.group != nil || self.state.deviceCount > 0)
+            || self.asksExtender && !self.isPinnedByUs && !self.passesExtender
     }
+
+    /// Whether the extender leaves the choice of the node to kube-scheduler. It does for single pods without devices.
+    fileprivate var passesExtender: Bool { self.state.group == nil && self.state.deviceCount == 0 }
 
     /// Whether the waiting pod may reserve nodes in the queue. Of the pods that kube-scheduler places, only the gangs of the
     /// extender may. A nomination would hide a single pod from other autoscalers.
@@ -74,9 +77,9 @@ extension ControlLoopConfiguration {
         pod.isPreemptedForByBerth || self.isDryRun || self.foreignPods != nil
     }
 
-    /// Whether this waiting pod can get a node that Berth keeps for other work. The extender lets single pods without devices pass.
+    /// Whether this waiting pod can get a node that Berth keeps for other work.
     func ignoresHolds(_ pod: ObservedPod) -> Bool {
-        self.isForeign(pod) || self.isPlacedByOthers(pod) && pod.state.group == nil && pod.state.deviceCount == 0
+        self.isForeign(pod) || self.isPlacedByOthers(pod) && pod.passesExtender
     }
 
     /// Whether a kube-scheduler chooses the node of this waiting pod.
