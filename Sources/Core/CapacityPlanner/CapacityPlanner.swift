@@ -72,11 +72,12 @@ public struct CapacityPlanner: Sendable {
         let whole = PurchaseWave(gangs: demand.gangs, singles: demand.singles)
         var (purchases, bought): (PurchasePlan, PurchaseTrial) = try self.plan(
             [whole], of: demand, empty, plan, start, atSeconds: now)
-        let meetsLimit: Bool = purchases.unserved.contains {
+        let isHeldBackByLimit: Bool = purchases.unserved.contains {
             $0.reason == .spendLimitReached || !$0.fullPools.isEmpty && !purchases.purchases.isEmpty
         }
-        var refused: [PendingPod] = meetsLimit ? [] : try bought.aboveGuarantee(among: whole.pods)
-        if meetsLimit || !refused.isEmpty {
+        // The question costs a plan of the whole backlog, so it is skipped where the work is bought for in turns anyway.
+        var refused: [PendingPod] = isHeldBackByLimit ? [] : try bought.aboveGuarantee(among: whole.pods)
+        if isHeldBackByLimit || !refused.isEmpty {
             (purchases, bought) = try self.plan(whole.inTurns(snapshot), of: demand, empty, plan, start, atSeconds: now)
             refused = try bought.aboveGuarantee(among: whole.pods)
         }

@@ -241,15 +241,15 @@ public struct ReplacementPlanner: Sendable {
             let replaced = offer.minCount == nil ? workload : workload.replacing(offer.count)
             let new = Self.nodes(of: offer, count: offer.count, labels: old, pools)
             guard !new.isEmpty else { continue }
-            let taken: Trial = try Self.starting(intruders, on: new, in: trial)
+            let taken: Trial = try Self.trial(trial, afterStartOf: intruders, on: new)
             if try self.places(of: replaced, onto: new, in: taken) != nil { return offer }
         }
         return nil
     }
 
     /// The trial once these waiting pods have taken what they can of the new nodes.
-    private static func starting(
-        _ pods: [PodState], on new: [NodeState], in present: Trial
+    private static func trial(
+        _ present: Trial, afterStartOf pods: [PodState], on new: [NodeState]
     ) throws(RefusedPlan) -> Trial {
         let takers: Set<PodKey> = Set(pods.filter { pod in new.contains { $0.runs(pod) } }.map(\.key))
         guard !takers.isEmpty else { return present }
