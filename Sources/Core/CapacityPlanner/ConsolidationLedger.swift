@@ -77,7 +77,7 @@ struct ConsolidationLedger {
         trial.remove([node])
         let starts: [Assignment] = try trial.starts()
         guard starts.count == pods.count, !starts.contains(where: { self.limits.closedNodes.contains($0.node) }),
-            self.snapshot.keepsPreferences(after: starts, in: trial.snapshot)
+            self.snapshot.keepsPreferences(after: starts, in: trial)
         else { return nil }
         return starts
     }

@@ -1,3 +1,4 @@
+import SchedulingCycle
 package import SchedulingModel
 
 /// A topology spread, a pod anti-affinity or a preferred pod affinity. Purchases and moves follow these rules beyond what
@@ -97,12 +98,12 @@ extension ClusterSnapshot {
     /// Whether running pods lose none of their preferences and spreads by these moves, and no service ends up on one spot node.
     ///
     /// - Parameter trial: Has the nodes to which they move.
-    func keepsPreferences(after assignments: [Assignment], in trial: ClusterSnapshot) -> Bool {
+    func keepsPreferences(after assignments: [Assignment], in trial: Trial) -> Bool {
         let moves = assignments.compactMap { assignment -> (pod: PodState, from: NodeState, to: NodeState)? in
             guard let pod = self.podIndex(of: assignment.pod).map({ self.pods[$0] }),
-                let from = pod.node.flatMap(self.nodeIndex), let to = trial.nodeIndex(of: assignment.node)
+                let from = pod.node.flatMap(self.nodeIndex), let to = trial[assignment.node]
             else { return nil }
-            return (pod, self.nodes[from], trial.nodes[to])
+            return (pod, self.nodes[from], to)
         }
         let targets: [PodKey: NodeState] = Dictionary(moves.map { ($0.pod.key, $0.to) }) { $1 }
         let gathered: Set<ServiceKey> = ServiceMarkets.services(of: moves.filter(\.to.isSpot).map(\.pod))

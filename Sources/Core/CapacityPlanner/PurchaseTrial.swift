@@ -8,8 +8,10 @@ import SchedulingModel
 /// Then continue with 1, or finish with `purchasePlan`. A copy of the value is a separate trial.
 struct PurchaseTrial {
     let original: ClusterSnapshot
-    /// Has the pods of `original` in their order, but not the bought nodes.
+    /// Has the bought nodes, and the pods that have started.
     private var base: Trial
+    /// The node of each pod that has started, by its position in `original`.
+    private var starts: [Int: NodeName] = [:]
     private var bought: [BoughtNode] = []
     private var launchCount = 0
     private var nodeCount = 0
@@ -34,12 +36,19 @@ struct PurchaseTrial {
         self.original = trial.snapshot
         self.domainLabels = Self.domainLabels(of: self.original)
         self.base = trial
-        self.base.pods = self.original.pods
-        self.base.start(plan.assignments)
-        if !plan.pending.isEmpty { self.base.prepareForCopies() }
+        self.start(plan.assignments)
     }
 
-    private var pods: [PodState] { self.base.pods }
+    private var pods: [PodState] { self.original.pods }
+
+    private func node(of pod: Int) -> NodeName? { self.pods[pod].node ?? self.starts[pod] }
+
+    private mutating func start(_ assignments: [Assignment]) {
+        self.base.start(assignments)
+        for place in assignments {
+            if let pod = self.original.podIndex(of: place.pod) { self.starts[pod] = place.node }
+        }
+    }
 
     var boughtNodeCount: Int { self.bought.count }
 
@@ -52,7 +61,7 @@ struct PurchaseTrial {
         self.bought.reduce(0) { $0 + available.offerings[$1.offering].pricePerHourMicroUSD }
     }
 
-    func isPending(_ pod: Int) -> Bool { self.pods[pod].node == nil }
+    func isPending(_ pod: Int) -> Bool { self.node(of: pod) == nil }
 
     func placedCount(of pods: [Int]) -> Int { pods.count { !self.isPending($0) } }
 
@@ -75,6 +84,7 @@ struct PurchaseTrial {
                         state: state, offering: launch.offering, group: group, isUsefulInPart: launch.isUsefulInPart))
             }
         }
+        self.base.add(self.bought[first...].map(\.state))
         return self.bought[first...].map(\.state.name)
     }
 
@@ -97,20 +107,14 @@ struct PurchaseTrial {
             sharesNVLink: launch.sharesNVLink)
     }
 
-    private var withBoughtNodes: Trial {
-        var trial: Trial = self.base
-        trial.nodes += self.bought.map(\.state)
-        return trial
-    }
-
     private var trial: Trial {
-        var trial: Trial = self.withBoughtNodes
+        var trial: Trial = self.base
         trial.withheld.formUnion(self.withheld.map { self.pods[$0].key })
         return trial
     }
 
     /// The cluster with the bought nodes.
-    var snapshot: ClusterSnapshot { self.withBoughtNodes.snapshot }
+    var snapshot: ClusterSnapshot { self.base.snapshot }
 
     mutating func unheldCapacity() -> UnheldCapacity {
         let capacity: UnheldCapacity = self.unheld ?? UnheldCapacity(self.trial)
@@ -125,9 +129,9 @@ struct PurchaseTrial {
     /// - Parameter nodes: For some pods, the node that they try first, as they will once it is bought.
     mutating func replan(holding nodes: [Int: NodeName] = [:]) throws(RefusedPlan) {
         var trial: Trial = self.trial
-        for (pod, node) in nodes { trial.pods[pod].boughtNode = node }
+        for (pod, node) in nodes { trial[self.pods[pod].key]?.boughtNode = node }
         let starts: [Assignment] = try trial.starts()
-        self.base.start(starts)
+        self.start(starts)
         if !starts.isEmpty { self.unheld = nil }
     }
 
@@ -140,7 +144,7 @@ struct PurchaseTrial {
         var left: [NodeName: NodeState] = Dictionary(
             (self.bought.map(\.state) + released.map { self.original.nodes[$0] }).map { ($0.name, $0) }
         ) { $1 }
-        for pod in self.pods {
+        for pod in self.base.pods(on: Set(left.keys)) {
             guard let name = pod.node, let before = left[name]?.allocatable else { continue }
             for entry in pod.requests.entries {
                 left[name]?.allocatable[entry.name] = max(0, before[entry.name] - entry.amount)
@@ -178,9 +182,10 @@ struct PurchaseTrial {
 
     /// Removes bought nodes that are still empty.
     mutating func dropUnusedNodes() {
-        let used = Set(self.pods.compactMap(\.node))
-        guard self.bought.contains(where: { !used.contains($0.state.name) }) else { return }
-        self.bought.removeAll { !used.contains($0.state.name) }
+        let unused: Set<NodeName> = Set(self.bought.map(\.state.name)).subtracting(self.starts.values)
+        guard !unused.isEmpty else { return }
+        self.bought.removeAll { unused.contains($0.state.name) }
+        self.base.remove(unused)
         self.unheld = nil
     }
 
@@ -190,7 +195,7 @@ struct PurchaseTrial {
         var holders: [NodeName: Set<PodGroupKey>] = [:]
         for gang in gangs {
             for pod in gang.pods {
-                if let node = self.pods[pod].node { holders[node, default: []].insert(gang.key) }
+                if let node = self.node(of: pod) { holders[node, default: []].insert(gang.key) }
             }
         }
         for index in self.bought.indices {
@@ -207,7 +212,7 @@ struct PurchaseTrial {
         refusals: UnservedReasons,
         bound: Double
     ) -> PurchasePlan {
-        let podsByNode = Dictionary(grouping: self.pods.filter { $0.node != nil }, by: \.node)
+        let podsByNode = Dictionary(grouping: self.base.pods(on: Set(self.bought.map(\.state.name))), by: \.node)
         var order: [Lot] = []
         var lots: [Lot: [[PodKey]]] = [:]
         for node in self.bought {
@@ -221,9 +226,9 @@ struct PurchaseTrial {
         let purchases = order.map { lot in
             var purchase: Purchase = Self.purchase(lot, podsByNode: lots[lot] ?? [], available, interruptions)
             purchase.isUsefulInPart = divisible.contains(lot)
-            for pod in members[lot.group, default: []].map({ self.pods[$0] }) {
-                guard let node = pod.node, self.original.nodeIndex(of: node) != nil else { continue }
-                purchase.membersByFreeNode[node, default: []].append(pod.key)
+            for pod in members[lot.group, default: []] {
+                guard let node = self.node(of: pod), self.original.nodeIndex(of: node) != nil else { continue }
+                purchase.membersByFreeNode[node, default: []].append(self.pods[pod].key)
             }
             return purchase
         }

@@ -254,10 +254,10 @@ public struct ReplacementPlanner: Sendable {
         let takers: Set<PodKey> = Set(pods.filter { pod in new.contains { $0.runs(pod) } }.map(\.key))
         guard !takers.isEmpty else { return present }
         var trial: Trial = present
-        trial.nodes += new
-        for (index, pod) in present.pods.enumerated() where pod.node == nil && pod.standIn == nil {
+        trial.add(new)
+        for pod in present.waitingPods where pod.standIn == nil {
             if takers.contains(pod.key) {
-                trial.pods[index].schedulingPhase = .pending
+                trial[pod.key]?.schedulingPhase = .pending
             } else {
                 trial.withheld.insert(pod.key)
             }
@@ -344,15 +344,15 @@ public struct ReplacementPlanner: Sendable {
         trial.remove(Set(workload.bought.map(\.node.name)))
         // The other nodes stay in the trial, because their pods may attract or repel.
         let open: Set<NodeName> = added.union(workload.staying.keys).union(workload.anchorNodes)
-        trial.nodes = new + trial.nodes.filter { !added.contains($0.name) }
+        trial.add(new)
         trial.keep(workload.pods, on: open)
-        for (index, pod) in trial.pods.enumerated() where !workload.anchorNodes.isEmpty {
-            if moving.contains(pod.key), !pod.isAnchor { trial.pods[index].nominatedNode = new.first?.name }
+        for key in moving where !workload.anchorNodes.isEmpty && trial[key]?.isAnchor == false {
+            trial[key]?.nominatedNode = new.first?.name
         }
         let starts: [Assignment] = try trial.starts()
         guard starts.count == moving.count, starts.allSatisfy({ open.contains($0.node) }),
             workload.anchorNodes.isEmpty || starts.contains(where: { added.contains($0.node) }),
-            present.snapshot.keepsPreferences(after: starts, in: trial.snapshot)
+            present.snapshot.keepsPreferences(after: starts, in: trial)
         else { return nil }
         return starts
     }

@@ -1,12 +1,12 @@
 import PlacementSolver
 import SchedulingModel
 
-/// A cluster compiled for the solver, which passes from one plan to the next. Each trial books only its differences, on a copy.
+/// A cluster compiled for the solver, which passes from one plan to the next. Each plan and trial books only its differences.
 ///
 /// Any of them gives the same answers. One that is close to the planned cluster gives them sooner.
 package struct CompiledCluster: Sendable {
     /// The cluster of `state`, in key order. Nil before the first update.
-    private var snapshot: ClusterSnapshot?
+    private var snapshot: PatchedSnapshot?
     /// Has fixed slots, so that pods and nodes can come and go in place.
     @Indirect private(set) var state: SolverState = .empty
     private var shares: OwnerShares = OwnerShares(QueuePolicy())
@@ -17,23 +17,28 @@ package struct CompiledCluster: Sendable {
 
     package init() {}
 
-    /// Follows the cluster, and compiles what a plan and each of its trials would otherwise compile for themselves.
+    /// Follows the real cluster, and compiles what the searches of a report, or each trial, would otherwise compile for
+    /// themselves.
     mutating func prepare(for snapshot: ClusterSnapshot, _ policy: QueuePolicy) {
-        self.update(to: snapshot, policy)
+        self.update(to: PatchedSnapshot(snapshot), policy)
         self.state.compileForCopies()
-    }
-
-    /// Call it after `prepare`. Finds the nodes that suit the waiting pods, and the pods that rules about other pods select.
-    package mutating func prepareForTrials() {
-        self.state.compileShapesOfDemand()
         self.state.indexSelectedLabels()
     }
 
-    /// - Complexity: A comparison of the objects' references, and the booking of those that differ.
-    mutating func update(to newer: ClusterSnapshot, _ policy: QueuePolicy) {
+    /// Also compiles the shapes of the waiting pods. A plan works on a copy of `state`, so what it compiled would be lost.
+    ///
+    /// - Complexity: See `PatchedSnapshot.changes(to:)` and `SolverState.update`.
+    mutating func update(to newer: PatchedSnapshot, _ policy: QueuePolicy) {
+        self.book(newer, policy)
+        self.snapshot = newer
+        self.state.compileShapesOfDemand()
+    }
+
+    private mutating func book(_ newer: PatchedSnapshot, _ policy: QueuePolicy) {
         guard let older = self.snapshot, policy == self.shares.policy else {
-            (self.state, self.shares) = (SolverState(newer.withFixedSlots), OwnerShares(policy, of: newer.pods))
-            (self.snapshot, self.running) = (newer, RunningFirmPods(in: self.state, self.shares))
+            let whole: ClusterSnapshot = newer.whole
+            (self.state, self.shares) = (SolverState(whole.withFixedSlots), OwnerShares(policy, of: whole.pods))
+            self.running = RunningFirmPods(in: self.state, self.shares)
             return
         }
         let changes: SnapshotChanges = older.changes(to: newer)
@@ -42,11 +47,7 @@ package struct CompiledCluster: Sendable {
             self.shares.count(self.state.snapshot.pods[index], sign: -1)
         }
         for pod in changes.pods { self.shares.count(pod, sign: 1) }
-        var running: RunningFirmPods = self.running
-        let shares: OwnerShares = self.shares
-        running.update(&self.state, with: changes, shares)
-        self.running = running
-        self.snapshot = newer
+        self.running.update(&self._state.wrappedValue, with: changes, self.shares)
         if StateChecks.areEnabled { self.state.checkEquals(SolverState(self.state.snapshot)) }
     }
 }

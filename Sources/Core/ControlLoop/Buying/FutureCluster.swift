@@ -4,9 +4,9 @@ import SchedulingModel
 
 /// The cluster as it will be when the bought nodes have joined and the interrupted nodes are gone.
 struct FutureCluster {
-    private(set) var trial: Trial
+    let trial: Trial
     /// The trial's cluster.
-    private(set) var snapshot: ClusterSnapshot
+    let snapshot: ClusterSnapshot
     /// The launch token of each bought node that has not joined or is still starting. A node that does not exist yet
     /// has a made-up name.
     private(set) var tokens: [NodeName: String] = [:]
@@ -56,7 +56,7 @@ struct FutureCluster {
         for (name, token) in self.tokens where kept.contains(token) { nodes[name]?.allocatable[.pods] = 0 }
         var trial: Trial = view.trial(
             after: plan, of: snapshot, slowNodes: Set(staying.compactMap { view.pods[$0]?.state.node }))
-        var pods = Self.later(trial.pods, plan, snapshot, staying: staying, moving: moving, view).filter {
+        var pods = Self.later(trial.snapshot.pods, plan, snapshot, staying: staying, moving: moving, view).filter {
             !moved.contains($0.key) && !($0.node == nil && view.pods[$0.key].map(view.isLeftToAutoscaler) ?? false)
                 && !($0.node == nil && view.placeholders.covers($0, view))
         }
@@ -77,11 +77,8 @@ struct FutureCluster {
             pods[index] = drained.contains(successor.key) ? successor.avoiding(leaving.passing) : successor
             pods.append(present)
         }
-        (trial.nodes, trial.pods) = (Array(nodes.values), Self.holding(nodes, for: pods, view))
-        self.snapshot = trial.snapshot
-        // Sorted, they make each later plan quicker.
-        (trial.nodes, trial.pods) = (self.snapshot.nodes, self.snapshot.pods)
-        self.trial = trial
+        trial.replace(nodes: Array(nodes.values), pods: Self.holding(nodes, for: pods, view))
+        (self.trial, self.snapshot) = (trial, trial.snapshot)
     }
 
     /// By token: the nodes that have come, and must not count as missing too. A node without an owner counts for the oldest

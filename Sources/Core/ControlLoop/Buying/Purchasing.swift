@@ -281,9 +281,10 @@ struct Purchasing: Sendable {
             // Leave out the DaemonSet and static pods of these nodes, because those pods may be using up the capacity.
             var hoped: Trial = future.trial
             hoped.remove(Set(unused.keys))
-            hoped.nodes += unused.compactMap { name, token in
-                view.launches[token].flatMap { view.templates.declaredNode(of: $0.claim, as: name) }
-            }
+            hoped.add(
+                unused.compactMap { name, token in
+                    view.launches[token].flatMap { view.templates.declaredNode(of: $0.claim, as: name) }
+                })
             let placed = Set(try hoped.starts().map(\.pod))
             let served = purchase.pods.filter(placed.contains)
             guard !served.isEmpty else { continue }

@@ -27,6 +27,8 @@ extension SolverState {
             }
         }
         if nodesByClaim.isEmpty { return }
+        // Ties depend on the numbers of shapes, so the searches below must not be the first to give any.
+        self.compileShapesOfDemand()
         for pod in self.demand() {
             // Claims that Berth allocates are skipped: Berth deallocates them after the plan.
             let names = self.snapshot.pods[pod].constraints.deviceClaims.filter { !$0.isAllocatedByPlanner }

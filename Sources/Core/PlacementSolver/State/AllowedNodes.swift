@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// The nodes whose taints, health, labels, volumes and kinds of devices allow a pod, regardless of their free capacity.
-struct AllowedNodes: Equatable {
+struct AllowedNodes: NodeAnswer {
     private(set) var allowed: NodeBitset
     /// The allowed nodes on which the pod's requested devices are configured for sharing.
     private(set) var shared: NodeBitset

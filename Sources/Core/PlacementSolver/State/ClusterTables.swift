@@ -24,7 +24,7 @@ struct ClusterTables: Sendable {
     private(set) var nodeEnds: NodeEnds
     /// The number of pods that request each row's resource. Nil until an update needs it.
     private var requestCounts: [Int]?
-    private var allowedNodes = AllowedNodesCache()
+    private var allowedNodes: NodeAnswers<PodDemand, AllowedNodes> = NodeAnswers()
     var nodeSets: NodeSets = NodeSets()
     /// The nodes on which a claim has devices and no pod.
     private(set) var nodesWithAbandonedClaims: Set<Int>
@@ -64,8 +64,7 @@ struct ClusterTables: Sendable {
         self.nodeKinds.apply(shift, nodes)
         self.riskTiers.apply(shift)
         self.nodeEnds.apply(shift)
-        self.nodeSets = NodeSets()
-        self.allowedNodes.note(.shifted(shift))
+        self.note(.shifted(shift))
         self.nodesWithAbandonedClaims = Set(self.nodesWithAbandonedClaims.compactMap(shift.moved))
         for axis in Array(self.axes.keys) { self.axes[axis]?.apply(shift, nodes) }
         self.nodesInNVLinkDomains.apply(shift)
@@ -74,11 +73,22 @@ struct ClusterTables: Sendable {
         self.refresh(shift.index, in: nodes)
     }
 
-    /// Only a state with fixed slots keeps the answer, because no other state is asked twice.
+    private mutating func note(_ change: NodeChange) {
+        self.nodeSets.note(change)
+        self.allowedNodes.note(change)
+    }
+
     mutating func allowedNodes(for demand: PodDemand, in snapshot: ClusterSnapshot) -> AllowedNodes {
-        snapshot.hasFixedSlots
-            ? self.allowedNodes.nodes(for: demand, snapshot.nodes, self.nodeKinds, &self.nodeSets)
-            : AllowedNodes(demand, snapshot.nodes, self.nodeKinds, &self.nodeSets)
+        let (nodes, kinds): ([NodeState], NodeKinds) = (snapshot.nodes, self.nodeKinds)
+        // Only a state with fixed slots is asked twice.
+        guard snapshot.hasFixedSlots else { return AllowedNodes(demand, nodes, kinds, &self.nodeSets) }
+        var sets: NodeSets = exchange(&self.nodeSets, with: NodeSets())
+        defer { self.nodeSets = sets }
+        return self.allowedNodes.answer(to: demand) {
+            AllowedNodes(demand, nodes, kinds, &sets)
+        } askAgain: {
+            $0.update($1, to: nodes[$1], for: demand)
+        }
     }
 
     // MARK: Amounts
@@ -99,8 +109,7 @@ struct ClusterTables: Sendable {
         self.nodeKinds.update(node, to: nodes[node])
         self.riskTiers.update(node, to: nodes[node].faultRisk)
         self.nodeEnds.update(node, to: nodes[node])
-        self.nodeSets = NodeSets()
-        self.allowedNodes.note(.changed(node))
+        self.note(.changed(node))
         for case .label(let key) in Array(self.axes.keys) { self.axes[.label(key)]?.update(node, to: nodes[node]) }
         if nodes[node].hasAbandonedClaims {
             self.nodesWithAbandonedClaims.insert(node)

@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Sets of nodes that selectors and wishes need. Each is found when first asked for, and holds until a node changes.
+/// Sets of nodes that selectors and wishes need. Each is found when first asked for.
 struct NodeSets: Sendable {
     struct ImageHolders: Sendable {
         var nodes: NodeBitset
@@ -9,12 +9,18 @@ struct NodeSets: Sendable {
 
     /// The nodes that are large enough for each waiting pod.
     private(set) var byDemand: [PodDemand: NodeBitset] = [:]
-    private var bySelection: [SchedulingConstraints: NodeBitset] = [:]
+    private var bySelection: NodeAnswers<SchedulingConstraints, NodeBitset> = NodeAnswers()
     private var byImage: [ImageID: ImageHolders?] = [:]
     private var byModel: [NodeBitset]?
     private var onDemand: NodeBitset?
     /// Bounds the memory in a cluster whose nodes never change.
     private static let entryLimit: Int = 1024
+
+    /// The sets of selectors follow the change. The others are found again.
+    mutating func note(_ change: NodeChange) {
+        self.bySelection.note(change)
+        (self.byDemand, self.byImage, self.byModel, self.onDemand) = ([:], [:], nil, nil)
+    }
 
     mutating func keep(_ nodes: NodeBitset, for demand: PodDemand) {
         if self.byDemand.count >= Self.entryLimit { self.byDemand = [:] }
@@ -23,11 +29,11 @@ struct NodeSets: Sendable {
 
     /// - Parameter selection: `SchedulingConstraints.selection` or `selectionBySpec`.
     mutating func selected(by selection: SchedulingConstraints, _ nodes: [NodeState]) -> NodeBitset {
-        if let known = self.bySelection[selection] { return known }
-        let found: NodeBitset = NodeBitset(capacity: nodes.count) { selection.selects(nodes[$0]) }
-        if self.bySelection.count >= Self.entryLimit { self.bySelection = [:] }
-        self.bySelection[selection] = found
-        return found
+        self.bySelection.answer(to: selection) {
+            NodeBitset(capacity: nodes.count) { selection.selects(nodes[$0]) }
+        } askAgain: {
+            $0.set($1, to: selection.selects(nodes[$1]))
+        }
     }
 
     /// Nil if no node has the image.

@@ -5,21 +5,17 @@ package import SchedulingModel
 /// A trial evicts nothing. It respects the real plan's reservations until their workloads start, and makes no others.
 ///
 /// Protocol of use: 1. make it from the real plan; 2. change its nodes and pods; 3. ask for `starts` or `plan`.
-/// A copy is a separate trial.
-package struct Trial: Sendable {
-    package var nodes: [NodeState]
-    package var pods: [PodState]
+/// A copy is a separate trial. It keeps only its changes, and the solver books only those.
+package struct Trial {
+    private var cluster: PatchedSnapshot
+    private var bench: TrialBench
     /// Waiting pods that do not start in this trial. They keep what they have reserved.
     package var withheld: Set<PodKey> = []
-    private let groups: [PodGroup]
-    private let topology: Topology
-    private let budgets: [DisruptionBudget]
     private var configuration: PlannerConfiguration
     let nowSeconds: Int64
     private var reservations: [Reservation] = []
     private var turns: [PodKey: Int] = [:]
     private var owedOwners: Set<String> = []
-    private var base: CompiledCluster = CompiledCluster()
     /// The nodes that were held for pods which have started since.
     package private(set) var releasedNodes: Set<NodeName> = []
 
@@ -27,9 +23,8 @@ package struct Trial: Sendable {
     ///
     /// - Parameter now: Seconds since 1970; 0 if unknown.
     package init(_ snapshot: ClusterSnapshot, _ configuration: PlannerConfiguration, atSeconds now: Int64) {
-        (self.nodes, self.pods, self.groups) = (snapshot.nodes, snapshot.pods, snapshot.groups)
-        (self.topology, self.budgets, self.nowSeconds) = (snapshot.topology, snapshot.budgets, now)
-        self.configuration = configuration.forTrials
+        (self.cluster, self.bench) = (PatchedSnapshot(snapshot), TrialBench(snapshot, CompiledCluster()))
+        (self.configuration, self.nowSeconds) = (configuration.forTrials, now)
     }
 
     /// The cluster once the plan is carried out. Preemptors run on their reserved nodes, beside their victims.
@@ -40,99 +35,138 @@ package struct Trial: Sendable {
         slowNodes: Set<NodeName> = [], base: CompiledCluster = CompiledCluster()
     ) {
         self.init(snapshot, configuration, atSeconds: now)
-        self.base = base
+        self.bench.compiled = base
         self.reservations = plan.reservations.filter { $0.standIn == nil && !$0.cause.isBeingCleared }
         self.owedOwners = plan.owedOwners
         for (turn, entry) in plan.queue.enumerated() {
             for pod in entry.pods { self.turns[pod] = turn + 1 }
         }
         for place in plan.clearedPlaces where !slowNodes.contains(place.node) {
-            if let pod = snapshot.podIndex(of: place.pod) { self.pods[pod].schedulingPhase = .bound(place.node) }
+            self[place.pod]?.schedulingPhase = .bound(place.node)
         }
         self.start(plan.assignments)
     }
 
+    // MARK: Nodes and pods
+
+    /// - Complexity: A pass over all pods, if any has changed.
+    package var snapshot: ClusterSnapshot { self.cluster.whole }
+
+    package subscript(name: NodeName) -> NodeState? { self.cluster.node(name) }
+
+    /// Nil removes the pod.
+    package subscript(key: PodKey) -> PodState? {
+        get { self.cluster.pod(key) }
+        set { self.cluster.set(newValue, for: key) }
+    }
+
+    /// The pods without a node, in no fixed order.
+    package var waitingPods: [PodState] { self.pods(startingAs: self.bench.waitingPods) { $0 == nil } }
+
+    /// In key order.
+    package func pods(on names: Set<NodeName>) -> [PodState] {
+        self.pods(startingAs: names.flatMap { self.bench.podsByNode[$0] ?? [] }) { $0.map(names.contains) == true }
+            .sorted { $0.key < $1.key }
+    }
+
+    /// The pods whose node passes a test.
+    ///
+    /// - Parameter first: Those whose node passed it at the start.
+    private func pods(startingAs first: [PodState], where passes: (NodeName?) -> Bool) -> [PodState] {
+        let changed: [PodKey: PodState?] = self.cluster.pods
+        return first.filter { changed.index(forKey: $0.key) == nil }
+            + changed.values.compactMap(\.self).filter { passes($0.node) }
+    }
+
     // MARK: Changes
 
-    /// Binds these pods, which ends the holds of their gangs on new nodes. No pod changes its position.
+    /// Replaces all nodes and pods.
+    ///
+    /// - Complexity: Sorts them, and the next question compares them.
+    package mutating func replace(nodes: [NodeState], pods: [PodState]) {
+        let old: ClusterSnapshot = self.cluster.base
+        let new: ClusterSnapshot = ClusterSnapshot(
+            nodes: nodes, pods: pods, groups: old.groups, topology: old.topology, budgets: old.budgets)
+        (self.cluster, self.bench) = (PatchedSnapshot(new), TrialBench(new, self.bench.compiled))
+    }
+
+    /// Adds the nodes. Each replaces a node with its name, and keeps that one's pods.
+    package mutating func add(_ nodes: [NodeState]) {
+        for node in nodes { self.cluster.set(node, for: node.name) }
+    }
+
+    /// Removes the nodes, and the pods that are bound to them.
+    package mutating func remove(_ names: Set<NodeName>) {
+        for name in names { self.cluster.set(nil, for: name) }
+        for pod in self.pods(on: names) { self[pod.key] = nil }
+    }
+
+    /// Binds these waiting pods, which ends the holds of their gangs on new nodes.
     package mutating func start(_ assignments: [Assignment]) {
         guard !assignments.isEmpty else { return }
-        let places: [PodKey: Assignment] = Dictionary(assignments.map { ($0.pod, $0) }) { $1 }
-        var (groups, standIns): (Set<PodGroupKey>, [Int]) = ([], [])
-        for index in self.pods.indices where self.pods[index].node == nil {
-            if self.pods[index].standIn?.cause == .newNodes { standIns.append(index) }
-            guard let place = places[self.pods[index].key] else { continue }
-            (self.pods[index].schedulingPhase, self.pods[index].boughtNode) = (.bound(place.node), nil)
-            self.pods[index].stopCost.startTerms = place.startTerms
-            self.pods[index].holdDevices(of: place)
-            if let rank = place.rank { self.pods[index].rank = rank }
-            if let group = self.pods[index].group { groups.insert(group) }
+        let standIns: [PodState] = self.waitingPods.filter { $0.standIn?.cause == .newNodes }
+        var groups: Set<PodGroupKey> = []
+        for place in assignments {
+            guard var pod = self[place.pod], pod.node == nil else { continue }
+            (pod.schedulingPhase, pod.boughtNode) = (.bound(place.node), nil)
+            pod.stopCost.startTerms = place.startTerms
+            pod.holdDevices(of: place)
+            if let rank = place.rank { pod.rank = rank }
+            if let group = pod.group { groups.insert(group) }
+            self[place.pod] = pod
         }
-        for held in self.reservations where held.places.contains(where: { places[$0.pod] != nil }) {
+        let started: Set<PodKey> = Set(assignments.map(\.pod))
+        for held in self.reservations where held.places.contains(where: { started.contains($0.pod) }) {
             self.releasedNodes.formUnion(held.nodes)
         }
         guard !standIns.isEmpty else { return }
-        let gangs: Set<PodGroupKey?> = Set(groups.map(GroupHierarchy(self.groups).gang(of:)))
-        for index in standIns where gangs.contains(self.pods[index].standIn?.workload.gang) {
-            if let node = self.pods[index].nominatedNode.take() { self.releasedNodes.insert(node) }
+        let gangs: Set<PodGroupKey?> = Set(groups.map(GroupHierarchy(self.cluster.base.groups).gang(of:)))
+        for pod in standIns where gangs.contains(pod.standIn?.workload.gang) {
+            if let node = self[pod.key]?.nominatedNode.take() { self.releasedNodes.insert(node) }
         }
     }
 
     /// Makes these running pods the only ones that want a node.
     package mutating func move(_ keys: Set<PodKey>) {
-        for index in self.pods.indices {
-            if keys.contains(self.pods[index].key) {
-                self.pods[index].schedulingPhase = .pending
-                self.pods[index].dropDevices()
-            } else if self.pods[index].node == nil, self.pods[index].standIn == nil {
-                self.withheld.insert(self.pods[index].key)
-            }
+        self.withheld.formUnion(self.waitingPods.filter { $0.standIn == nil && !keys.contains($0.key) }.map(\.key))
+        for key in keys {
+            self[key]?.schedulingPhase = .pending
+            self[key]?.dropDevices()
         }
-    }
-
-    /// Removes the nodes, and the pods that are bound to them.
-    package mutating func remove(_ names: Set<NodeName>) {
-        self.nodes.removeAll { names.contains($0.name) }
-        self.pods.removeAll { $0.node.map(names.contains) ?? false }
     }
 
     /// Closes the other nodes to these pods. Each changed node must be booked again, so those that none of the pods could use
     /// stay as they are.
     package mutating func keep(_ pods: [PodState], on open: Set<NodeName>) {
+        let snapshot: ClusterSnapshot = self.snapshot
         var used: [NodeName: ResourceAmounts] = [:]
-        for pod in self.pods where pod.usesDevices {
+        for pod in snapshot.pods where pod.usesDevices {
             if let node = pod.node { used[node, default: ResourceAmounts()].add(pod.requests) }
         }
         let examples: [PodState] = Array(Dictionary(pods.map { (PodDemand($0), $0) }) { $1 }.values)
-        for (index, node) in self.nodes.enumerated() where !open.contains(node.name) {
+        for var node in snapshot.nodes where !open.contains(node.name) {
             let held: ResourceAmounts = used[node.name] ?? ResourceAmounts()
             func mayUse(_ pod: PodState) -> Bool {
                 pod.requests.entries.allSatisfy {
                     held[$0.name] <= node.allocatable[$0.name] - $0.amount || pod.isReplaced($0.name, on: node)
                 } && pod.constraints.selects(node) && pod.constraints.untoleratedTaint(of: node) == nil
             }
-            if examples.contains(where: mayUse) { self.nodes[index].allocatable[.pods] = 0 }
+            guard examples.contains(where: mayUse) else { continue }
+            node.allocatable[.pods] = 0
+            self.add([node])
         }
     }
 
     /// Ends the holds that keep these nodes for a move, and the queue's reservations there, which yield to that move.
     package mutating func openForMove(_ names: Set<NodeName>) {
-        self.pods.removeAll { $0.standIn?.cause == .moved && $0.nominatedNode.map(names.contains) == true }
+        for pod in self.waitingPods + self.pods(on: names)
+        where pod.standIn?.cause == .moved && pod.nominatedNode.map(names.contains) == true {
+            self[pod.key] = nil
+        }
         self.reservations.removeAll { !names.isDisjoint(with: $0.nodes) }
     }
 
-    /// Books the changes so far, so that the copies of this trial pay only for their own. Most copies withhold nearly all
-    /// waiting pods, so those are left out.
-    package mutating func prepareForCopies() {
-        let waiting: [PodKey] = self.pods.filter { $0.node == nil && $0.standIn == nil }.map(\.key)
-        self.base.prepare(for: self.snapshot(withholding: Set(waiting)), self.configuration.queue)
-        self.base.prepareForTrials()
-    }
-
     // MARK: Answers
-
-    /// - Complexity: Sorts the nodes and pods.
-    package var snapshot: ClusterSnapshot { self.snapshot(with: self.pods) }
 
     package var hasGuarantees: Bool { !self.configuration.queue.guarantees.isEmpty }
 
@@ -166,7 +200,7 @@ package struct Trial: Sendable {
     }
 
     private func plan(detail: PlanDetail) throws(RefusedPlan) -> Plan {
-        let base: CompiledCluster = self.base(for: self.snapshot(withholding: self.withheld))
+        let base: CompiledCluster = self.compiled(withholding: self.withheld)
         return try Planner(configuration: self.configuration(detail, withholding: self.withheld))
             .plan(base.state, memory: base.memory, atSeconds: self.nowSeconds)
     }
@@ -174,11 +208,10 @@ package struct Trial: Sendable {
     /// A cycle in which no waiting pod starts, and all keep their reservations. Of the other waiting pods it has only the
     /// members of gangs.
     func cycleWithoutStarts() -> PlanningCycle {
-        let singles: [PodKey] = self.pods.lazy.filter { $0.node == nil && $0.group == nil && $0.standIn == nil }.map(
-            \.key)
-        let snapshot: ClusterSnapshot = self.snapshot(withholding: Set(singles))
-        let waiting: Set<PodKey> = Set(snapshot.pods.lazy.filter { $0.node == nil }.map(\.key))
-        let base: CompiledCluster = self.base(for: snapshot)
+        let pods: [PodState] = self.waitingPods
+        let waiting: Set<PodKey> = Set(pods.map(\.key))
+        let base: CompiledCluster = self.compiled(
+            withholding: Set(pods.filter { $0.group == nil && $0.standIn == nil }.map(\.key)))
         var cycle: PlanningCycle = PlanningCycle(
             deciding: Planner.prepared(base.state), self.configuration(.decisions, withholding: waiting),
             atSeconds: self.nowSeconds)
@@ -187,10 +220,15 @@ package struct Trial: Sendable {
         return cycle
     }
 
-    private func base(for snapshot: ClusterSnapshot) -> CompiledCluster {
-        var base: CompiledCluster = self.base
-        base.update(to: snapshot, self.configuration.queue)
-        return base
+    /// A withheld pod stays only if it has a reservation.
+    private func compiled(withholding withheld: Set<PodKey>) -> CompiledCluster {
+        var cluster: PatchedSnapshot = self.cluster
+        let absent: Set<PodKey> = withheld.subtracting(self.reservations.flatMap(\.places).map(\.pod))
+        if !absent.isEmpty {
+            for pod in self.waitingPods where absent.contains(pod.key) { cluster.set(nil, for: pod.key) }
+        }
+        self.bench.compiled.update(to: cluster, self.configuration.queue)
+        return self.bench.compiled
     }
 
     private func configuration(_ detail: PlanDetail, withholding withheld: Set<PodKey>) -> PlannerConfiguration {
@@ -198,18 +236,6 @@ package struct Trial: Sendable {
         configuration.detail = detail
         configuration.trial = TrialTerms(self.reservations, withheld: withheld, owedOwners: self.owedOwners)
         return configuration
-    }
-
-    /// A withheld pod stays only if it has a reservation.
-    private func snapshot(withholding withheld: Set<PodKey>) -> ClusterSnapshot {
-        let absent: Set<PodKey> = withheld.subtracting(self.reservations.flatMap(\.places).map(\.pod))
-        return self.snapshot(
-            with: absent.isEmpty ? self.pods : self.pods.filter { $0.node != nil || !absent.contains($0.key) })
-    }
-
-    private func snapshot(with pods: [PodState]) -> ClusterSnapshot {
-        ClusterSnapshot(
-            nodes: self.nodes, pods: pods, groups: self.groups, topology: self.topology, budgets: self.budgets)
     }
 }
 

@@ -15,7 +15,6 @@ extension ControlLoop {
     ) -> Analysis {
         var survey: CapacitySurvey?
         if case .accepted = outcome.verdict {
-            if self.managesNodes { self.compiled.wrappedValue.prepareForTrials() }
             survey = self.surveyCapacity(outcome.plan, snapshot, scope, isNews: isNews, now)
         }
         return Analysis(

@@ -61,15 +61,14 @@ extension GangRecovery {
         let waiting: Set<PodKey> =
             reservation.map { Set($0.places.map(\.pod)) } ?? Set(plan.pending.map(\.pod)).subtracting(served)
         guard !members.isEmpty, !waiting.isEmpty else { return nil }
-        let released = Set(members)
         var trial: Trial = view.trial(after: plan, of: snapshot)
-        trial.pods = trial.pods.compactMap { state -> PodState? in
-            guard released.contains(state.key) else { return state }
-            guard comeBack else { return nil }
-            var pod = state
-            pod.startAgain()
-            pod.queueStanding = .resumes
-            return pod
+        for key in members {
+            guard comeBack else {
+                trial[key] = nil
+                continue
+            }
+            trial[key]?.startAgain()
+            trial[key]?.queueStanding = .resumes
         }
         guard let again = try? trial.plan() else { return nil }
         // A head that runs alone would only return, and wait for the same guarantee.

@@ -61,7 +61,7 @@ struct MoveTrials {
             let pool = self.pools.first(where: { $0.name == owned.pool }), pool.isBesideAutoscaler,
             pool.nodeCount > pool.minNodes, !node.devicePools.isEmpty || node.claimableDevices != nil
         else { return [] }
-        let pods = self.trial.pods.filter { $0.node == node.name && !$0.isDaemonOrStaticPod }
+        let pods = self.trial.pods(on: [node.name]).filter { !$0.isDaemonOrStaticPod }
         let plain = NodeState(
             name: NodeName("(plain)"), labels: node.labels.filter { Self.plainLabels.contains($0.key) })
         // kube-scheduler would put the successors on an empty node, and Berth would then evict them again.
@@ -117,18 +117,18 @@ struct MoveTrials {
     ) -> Trial {
         let leavingSpot = view.podsLeavingSpot(among: snapshot.pods)
         var trial: Trial = view.trial(after: plan, of: snapshot)
-        trial.pods = trial.pods.map { state in
+        let pods: [PodState] = trial.snapshot.pods.map { state in
             var pod = state
             if state.node != nil, view.pods[state.key]?.isPinnedByUs == true { pod.dropPin() }
             if leavingSpot.contains(pod.key) { pod.constraints.avoidsSpot = true }
             return pod
         }
-        trial.nodes = snapshot.nodes.map { state in
+        let nodes: [NodeState] = snapshot.nodes.map { state in
             var node = state
             if reserved.contains(node.name) { node.taints.append(.scaleDown) }
             return node
         }
-        trial.prepareForCopies()
+        trial.replace(nodes: nodes, pods: pods)
         return trial
     }
 }

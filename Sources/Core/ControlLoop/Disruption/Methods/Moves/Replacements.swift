@@ -241,7 +241,7 @@ struct Replacements: Sendable {
         mutating func fitsWithoutAccelerators(_ workload: ReplacementPlanner.Workload) throws(RefusedPlan) -> Bool {
             guard !workload.pods.contains(where: \.justifiesAccelerators) else { return false }
             let trial: Trial = self.settled()
-            let plain = trial.nodes.filter { $0.devicePools.isEmpty && $0.claimableDevices == nil }
+            let plain = trial.snapshot.nodes.filter { $0.devicePools.isEmpty && $0.claimableDevices == nil }
             guard !plain.contains(where: { workload.nodes.contains($0.name) }) else { return false }
             return try self.planner.places(of: workload, onto: plain, in: trial) != nil
         }
