@@ -23,6 +23,40 @@ struct BudgetTests {
         #expect(plan.summary.fixLimitReached)
     }
 
+    @Test("a fix that changes a pod costs no compiling of the cluster, so the budget lasts for many workloads")
+    func changedPods() throws {
+        let nodes: [NodeState] = (0..<100).map { .gpu("n\($0)", count: 8) }
+        let waiting: [PodState] = (0..<30).map { index in
+            var pod = PodState.gpu("p\(index)", count: 1)
+            let absent = LabelSelector([LabelRequirement(key: "app", .isIn(["partner-\(index)"]))])
+            pod.constraints.requiredPodAffinity = [.init(selector: absent, namespaces: nil, topologyKey: "zone")]
+            return pod
+        }
+        var configuration = PlannerConfiguration()
+        configuration.fixStepLimit = 30_000
+        let plan = try Planner(configuration: configuration).strictPlan(ClusterSnapshot(nodes: nodes, pods: waiting))
+        #expect(plan.pending.count { $0.fix == .relaxConstraint(.podAffinityUnsatisfied, nodeCount: 100) } == 30)
+    }
+
+    @Test("nor does a fix that adds a node for a pod with rules about other pods")
+    func addedNodes() throws {
+        var nodes: [NodeState] = (0..<100).map { .gpu("n\($0)", count: 8) }
+        for index in nodes.indices { nodes[index].labels["zone"] = "a" }
+        var pods: [PodState] = (0..<100).map { .gpu("on-n\($0)", count: 8, on: "n\($0)") }
+        for index in 0..<30 {
+            var pod = PodState.gpu("p\(index)", count: 8)
+            let partner = LabelSelector([LabelRequirement(key: "app", .isIn(["partner-\(index)"]))])
+            pod.constraints.requiredPodAffinity = [.init(selector: partner, namespaces: nil, topologyKey: "zone")]
+            pods[99 - index].labels["app"] = "partner-\(index)"
+            pods.append(pod)
+        }
+        var (configuration, compiled) = (PlannerConfiguration(), CompiledCluster())
+        configuration.fixStepLimit = 120_000
+        let plan = try Planner(configuration: configuration)
+            .plan(ClusterSnapshot(nodes: nodes, pods: pods), on: &compiled, atSeconds: 0)
+        #expect(plan.pending.count { $0.fix == .addNodes(count: 1, like: NodeName("n0")) } == 30)
+    }
+
     @Test("a gang whose members need more hosts than there are is refused without a search")
     func tooFewHosts() throws {
         let term = PodAffinityTerm(

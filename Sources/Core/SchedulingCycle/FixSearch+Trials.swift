@@ -1,9 +1,9 @@
 import PlacementSolver
 import SchedulingModel
 
-/// Trials on a changed cluster, which has to be compiled again.
+/// Trials with changed pods or further nodes. Each has its own copy of the state.
 extension FixSearch {
-    /// The cluster in the search's current state, with one change, and without the other workloads' pending pods.
+    /// The cluster in the search's current state, with one change.
     struct Trial {
         var search: FixSearch
         /// The pod that the trial is about.
@@ -21,14 +21,14 @@ extension FixSearch {
         mutating func fittingNodes() -> [Int] { self.search.state.rejectionsByNode(self.pod).nodes(where: \.isEmpty) }
     }
 
-    /// The steps for one node or pod that a trial considers.
+    /// The steps for one node or pod that a trial books. Copying one takes a single step.
     private static let compileSteps = 32
     /// A gang with more shapes of members than this is tried on the whole cluster.
     private static let shapeLimit = 8
 
     /// A trial for `pod` in which `change` is applied to `changed`.
     mutating func trial(for pod: Int, changing changed: Set<Int>, by change: (inout PodState) -> Void) -> Trial {
-        self.trial(for: pod, on: self.snapshot.nodes, beside: self.podsWithNode(), changing: changed, by: change)
+        self.trial(for: pod, adding: [], changing: changed, by: change)
     }
 
     /// A trial with `count` empty nodes like `pattern`. A new node has the pattern's labels, except for the hostname,
@@ -43,20 +43,33 @@ extension FixSearch {
             let node = self.newNode(number: number, like: pattern)
             if self.snapshot.nodeIndex(of: node.name) == nil { added.append(node) }
         }
-        if let nodes = self.nodesThatMatter(to: pod) {
-            return self.trial(
-                for: pod, on: nodes.map { self.snapshot.nodes[$0] } + added,
-                beside: nodes.flatMap(self.state.pods(on:)))
+        if let nodes = self.nodesThatMatter(to: pod) { return self.trial(for: pod, only: nodes, and: added) }
+        return self.trial(for: pod, adding: added, changing: []) { _ in }
+    }
+
+    /// Only a state without decisions can be updated, so the decisions become facts.
+    private mutating func trial(
+        for pod: Int, adding added: [NodeState], changing changed: Set<Int>, by change: (inout PodState) -> Void
+    ) -> Trial {
+        var (state, changes): (SolverState, SnapshotChanges) = (self.state, SnapshotChanges())
+        let (pods, decided): ([PodState], Set<Int>) = (state.snapshot.pods, state.decidedPods)
+        // These keep the devices that they were assumed to hold.
+        let neighbours: [Int] = Set(decided.compactMap(state.node)).flatMap(state.pods(on:)).filter {
+            pods[$0].usesDevices
         }
-        var (nodes, others): ([NodeState], [Int]) = (self.snapshot.nodes, self.podsWithNode())
-        if let related = self.pods(relatedToSingle: pod, among: others) {
-            // The other pods were read, so they count too.
-            self.stepsLeft -= Self.compileSteps * (others.count - related.count)
-            others = related
-            // The present nodes stay for their domains. They would seem to have room without their pods.
-            for index in nodes.indices { nodes[index].allocatable[.pods] = 0 }
+        changes.nodes = added
+        changes.pods = decided.union(neighbours).union(changed).sorted().map { index in
+            var current: PodState = self.currentPod(index)
+            if changed.contains(index) { change(&current) }
+            return current
         }
-        return self.trial(for: pod, on: nodes + added, beside: others)
+        state.rollback(to: .start)
+        let size: Int = state.nodeCount + pods.count
+        let bookedCount: Int = state.update(changes) == .inPlace ? added.count + changes.pods.count : size
+        self.stepsLeft -= size + Self.compileSteps * bookedCount
+        // Compiling may have given the pods other positions.
+        return Trial(
+            search: FixSearch(state: state, rules: self.rules), pod: state.snapshot.podIndex(of: pods[pod].key) ?? pod)
     }
 
     /// A node like `pattern` with a new name. The requests of DaemonSet pods are subtracted from its capacity.
@@ -101,38 +114,14 @@ extension FixSearch {
         return list
     }
 
-    private func podsWithNode() -> [Int] {
-        var pods: [Int] = []
-        // A closure would copy the state.
-        for pod in self.snapshot.pods.indices where self.state.node(of: pod) != nil { pods.append(pod) }
-        return pods
-    }
-
-    /// The pods that may decide whether a pod fits on an empty node: those that its rules select, and those that keep others
-    /// away. Nil if any pod may, through a gang, an exclusive domain, a claim or a volume.
-    private func pods(relatedToSingle pod: Int, among others: [Int]) -> [Int]? {
-        let pods: [PodState] = self.snapshot.pods
-        guard self.state.groups.topGroupByPod[pod] < 0, !self.state.hasExclusiveOwners, !pods[pod].claimsDevices,
-            !pods[pod].holdsPortsOrVolumes
-        else { return nil }
-        let terms: [PodAffinityTerm] = pods[pod].requiredTerms
-        return others.filter { pods[$0].keepsOthersAway || terms.contains(where: pods[$0].matches) }
-    }
-
-    private mutating func trial(
-        for pod: Int, on nodes: [NodeState], beside others: [Int], changing changed: Set<Int> = [],
-        by change: (inout PodState) -> Void = { _ in }
-    ) -> Trial {
-        let kept = Set(others + self.workload(of: pod)).sorted()
-        let pods = kept.map { index in
-            var pod = self.currentPod(index)
-            if changed.contains(index) { change(&pod) }
-            return pod
-        }
+    /// A trial in a small cluster of its own, which is quicker to compile than the whole one is to copy.
+    private mutating func trial(for pod: Int, only nodes: [Int], and added: [NodeState]) -> Trial {
+        let kept = Set(nodes.flatMap(self.state.pods(on:)) + self.workload(of: pod)).sorted()
+        let pods = kept.map(self.currentPod)
         let tree = self.state.groups
         let tops = Set(kept.map { tree.topGroupByPod[$0] }).filter { $0 >= 0 }.sorted()
         let snapshot = ClusterSnapshot(
-            nodes: nodes, pods: pods,
+            nodes: nodes.map { self.snapshot.nodes[$0] } + added, pods: pods,
             groups: tops.flatMap(tree.subtree(of:)).map { tree.groups[$0] }, topology: self.snapshot.topology)
         self.stepsLeft -= Self.compileSteps * (snapshot.nodes.count + pods.count)
         return Trial(

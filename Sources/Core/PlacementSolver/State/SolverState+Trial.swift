@@ -4,6 +4,9 @@ extension SolverState {
     /// A position in the log to which the state can be rolled back.
     public struct Checkpoint: Equatable, Sendable {
         fileprivate let length: Int
+
+        /// Before all decisions.
+        package static let start: Checkpoint = Checkpoint(length: 0)
     }
 
     /// Whether any decision can be rolled back: a pod was placed or released, or a domain was reserved, since the state
@@ -11,6 +14,17 @@ extension SolverState {
     public var hasDecisions: Bool { !self.log.isEmpty }
 
     public var checkpoint: Checkpoint { Checkpoint(length: self.log.count) }
+
+    /// The pods that were placed or released.
+    package var decidedPods: Set<Int> {
+        Set(
+            self.log.compactMap { entry in
+                switch entry {
+                case .placed(let pod), .released(let pod, _, _): pod
+                case .claimed, .unclaimed: nil
+                }
+            })
+    }
 
     /// The node of a bound or assumed pod.
     @inline(__always)

@@ -112,7 +112,7 @@ extension PodState {
     }
 
     /// The terms that select other pods for required affinity, anti-affinity and topology spread.
-    var requiredTerms: [PodAffinityTerm] {
+    fileprivate var requiredTerms: [PodAffinityTerm] {
         guard let rules = self.boxedConstraints?.value else { return [] }
         let spread = rules.topologySpread.filter(\.isRequired).map {
             PodAffinityTerm(selector: $0.selector, namespaces: [self.key.namespace], topologyKey: $0.topologyKey)

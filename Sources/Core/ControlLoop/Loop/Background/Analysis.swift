@@ -127,7 +127,10 @@ package struct ExplanationRequest: Sendable {
 
     /// A plan that the verifier refuses gives no reasons. The next analysis then looks for them, and reports the refusal.
     package func run() -> KnownReasons {
-        let plan: Plan? = try? Planner(configuration: self.configuration).plan(self.snapshot, atSeconds: self.seconds)
+        // The trials of fixes can add nodes to such a cluster without compiling it again.
+        var compiled: CompiledCluster = CompiledCluster()
+        let plan: Plan? = try? Planner(configuration: self.configuration)
+            .plan(self.snapshot, on: &compiled, atSeconds: self.seconds)
         return KnownReasons(in: plan ?? Plan(), of: self.snapshot)
     }
 }
