@@ -53,6 +53,25 @@ struct CompiledClusterTests {
         }
     }
 
+    @Test("places a gang whose members need a host each, after most nodes have left")
+    func fewerHosts() throws {
+        let own = LabelSelector([LabelRequirement(key: "app", .isIn(["gang"]))])
+        let pods = (0..<2).map { rank in
+            var pod = PodState.gpu("gang-\(rank)", count: 1, group: "gang")
+            pod.labels = ["app": "gang"]
+            pod.constraints.requiredPodAntiAffinity = [.init(selector: own, namespaces: nil, topologyKey: "host")]
+            return pod
+        }
+        var gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "gang"), minMember: 2)
+        gang.topology = [TopologyConstraint(axis: .label("rack"), isRequired: false)]
+        var compiled = CompiledCluster()
+        for numbers in [0..<6, 4..<6] {
+            let nodes = numbers.map { NodeState.gpu("n\($0)", count: 8, labels: ["host": "n\($0)", "rack": "r"]) }
+            let snapshot = ClusterSnapshot(nodes: nodes, pods: pods, groups: [gang])
+            #expect(try Planner().plan(snapshot, on: &compiled, atSeconds: 0).assignments.count == 2)
+        }
+    }
+
     /// Many pods are equal but for their names, so that their order in the compiled cluster could break a tie.
     private static func busyCluster(_ random: inout SeededGenerator) -> QueuedCluster {
         var cluster = QueuedCluster(nodes: 4)

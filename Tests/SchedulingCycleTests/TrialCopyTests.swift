@@ -8,6 +8,7 @@ struct TrialCopyTests {
     private static func node(_ name: String, _ random: inout SeededGenerator) -> NodeState {
         var node = NodeState.gpu(name, count: random.pick([4, 8, 8]))
         node.labels = ["host": name, "zone": random.pick(["a", "b", "c"]), "model": random.pick(["old", "new"])]
+        node.topologyPath = [random.pick(["r1", "r2", "r3"])]
         return node
     }
 
@@ -41,8 +42,21 @@ struct TrialCopyTests {
     func anyOrder(seed: UInt64) throws {
         var random = SeededGenerator(seed: seed)
         let nodes = (0..<6).map { Self.node("n\($0)", &random) }
-        let pods = (0..<16).map { Self.pod("p\($0)", on: $0 < 8 ? "n\($0 % 6)" : nil, &random) }
-        var trials = [Trial(ClusterSnapshot(nodes: nodes, pods: pods), PlannerConfiguration(), atSeconds: 0)]
+        var pods = (0..<16).map { Self.pod("p\($0)", on: $0 < 8 ? "n\($0 % 6)" : nil, &random) }
+        var gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "gang"), minMember: 2)
+        gang.topology = [
+            .init(axis: random.pick([.level(0), .label("zone")]), isRequired: random.pick([true, false]))
+        ]
+        var member = Self.pod("member", on: nil, &random)
+        member.group = gang.key
+        for rank in 0..<3 {
+            member.key = PodKey(namespace: "ml", name: "gang-\(rank)")
+            pods.append(member)
+        }
+        let start = ClusterSnapshot(
+            nodes: nodes, pods: pods, groups: [gang],
+            topology: Topology(levels: [TopologyLevel(name: "rack", labelKey: "rack")]))
+        var trials = [Trial(start, PlannerConfiguration(), atSeconds: 0)]
         for _ in 0..<25 {
             var copy = random.pick(trials)
             try Self.change(&copy, &random)

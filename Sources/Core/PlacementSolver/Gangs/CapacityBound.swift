@@ -10,6 +10,7 @@ struct CapacityBound {
         /// The most such members that fit on each node. Nil if only trial placements could tell.
         var capacity: [Int32]?
         /// If two such members cannot share a domain of some label, each node's domain; -1 for a node without one.
+        /// The numbers have gaps after nodes have left.
         var exclusiveDomains: [Int32]?
     }
 
@@ -49,7 +50,7 @@ struct CapacityBound {
         for run in self.runs {
             var sums = [Int](repeating: run.capacity == nil ? run.count : 0, count: cells.count)
             // A domain may be counted again after a node of another cell; that only makes the bound weaker.
-            var lastCell = [Int32](repeating: -1, count: run.exclusiveDomains?.count ?? 0)
+            var lastCell = [Int32](repeating: -1, count: Int(run.exclusiveDomains?.max() ?? -1) + 1)
             for (node, count) in (run.capacity ?? []).enumerated() where count > 0 && cells.cellByNode[node] >= 0 {
                 let cell = cells.cellByNode[node]
                 guard let domain = run.exclusiveDomains?[node], domain >= 0 else {
