@@ -1,3 +1,4 @@
+import SchedulingCycle
 import SchedulingModel
 import TestSupport
 import Testing
@@ -140,6 +141,37 @@ struct AwaitedPodTests {
         cluster.pods.append(cluster.pods[1].standingIn(bought, number: 0, on: NodeName("n2"), cluster.policy))
         cluster.wait("single", 8, hours: 0) { $0.boughtNode = NodeName("n1") }
         #expect(try cluster.plan().assignments.map { "\($0.pod.name) \($0.node)" }.sorted() == ["a-0 n2", "single n1"])
+    }
+
+    @Test("a gang leaves another gang its part of a machine that was bought for both")
+    func sharedBoughtNode() throws {
+        var cluster = QueuedCluster(nodes: 3)
+        // Gang a has half of n0, and n1. Gang b has the other half, and n2.
+        for (name, nodes) in [("a", ["n0", "n1", "n1"]), ("b", ["n0", "n2", "n2"])] {
+            let key = PodGroupKey(namespace: "ml", name: name)
+            cluster.groups.append(PodGroup(key: key, minMember: 3))
+            for (rank, node) in nodes.enumerated() {
+                cluster.wait("\(name)-\(rank)", 4, hours: 0) {
+                    ($0.group, $0.boughtNode) = (key, NodeName(node))
+                    $0.constraints.avoidsSpot = name == "b"
+                }
+            }
+        }
+        cluster.nodes[1].isSpot = true
+        #expect(try cluster.plan().assignments.count == 6)
+    }
+
+    @Test("two gangs start on one bought machine whose device plugin picks the cards in turn")
+    func sharedBoughtCards() throws {
+        let groups = ["a", "b"].map { PodGroup(key: PodGroupKey(namespace: "ml", name: $0), minMember: 1) }
+        let pods = groups.map { group in
+            var pod = PodState.pod("\(group.key.name)-0", requests: [.slot()])
+            (pod.group, pod.boughtNode) = (group.key, NodeName("n"))
+            return pod
+        }
+        let snapshot = ClusterSnapshot(nodes: [.shared("n", cards: 2, slots: 2)], pods: pods, groups: groups)
+        let plan = try Planner().plan(snapshot)
+        #expect(plan.setAside.isEmpty && plan.assignments.count == 2)
     }
 
     @Test("that member leaves alone what a preemptor has freed beside its running member")

@@ -19,11 +19,11 @@ extension PlanningCycle {
         if !dark.isEmpty, case let passage = self.passage(past: first, among: units) {
             for unit in dark { _ = self.pass(unit, passage) }
         }
-        // A gang chooses among its nodes, so it could take the part of one that is meant for a single pod.
-        for unit in first.filter({ $0.singlePod != nil }) + first.filter({ $0.singlePod == nil })
-        where unit.ticket.loss != .last {
-            _ = self.placeOnBoughtNodes(unit)
-        }
+        // A gang chooses among its nodes, so it could take the part of one that is meant for other work.
+        for unit in first where unit.ticket.loss != .last && unit.singlePod != nil { _ = self.placeOnBoughtNodes(unit) }
+        let gangs: [DemandUnit] = first.filter { $0.ticket.loss != .last && $0.singlePod == nil }
+        let parts: [Int: [Int]] = self.unheldParts(of: gangs)
+        for gang in gangs { _ = self.placeOnBoughtNodes(gang, sparing: parts) }
         return units.filter { !self.hasStarted($0) && self.guarantees.refused[$0.subject] == nil }[...]
     }
 
@@ -46,20 +46,52 @@ extension PlanningCycle {
         return allowed
     }
 
-    private mutating func placeOnBoughtNodes(_ unit: DemandUnit) -> Bool {
+    /// For each bought node, the pods that are planned for it. Units with stand-ins have their parts held already.
+    private func unheldParts(of units: [DemandUnit]) -> [Int: [Int]] {
+        let held: Set<StandIn.Workload?> = Set(self.holds.all.map(\.standIn?.workload))
+        var parts: [Int: [Int]] = [:]
+        for pod in units.filter({ !held.contains(self.workload(of: $0.pods[0])) }).flatMap(\.pods) {
+            guard let node = self.snapshot.pods[pod].boughtNode.flatMap(self.snapshot.nodeIndex) else { continue }
+            parts[node, default: []].append(pod)
+        }
+        return parts
+    }
+
+    /// - Parameter parts: By node, the pods for which a gang leaves room.
+    private mutating func placeOnBoughtNodes(_ unit: DemandUnit, sparing parts: [Int: [Int]] = [:]) -> Bool {
         guard unit.hasBoughtNode else { return false }
         guard let pod = unit.singlePod else {
             let own: [NodeHolds.Hold] = self.standInHolds(of: unit)
             var nodes: NodeBitset = self.boughtNodes(of: [unit])
             for node in own.flatMap(\.nodes) { nodes.insert(node) }
             let allowed: NodeBitset = self.confining(nodes, for: unit)
-            return self.lifting(own) { $0.placeWhole(unit, on: allowed) }
+            return self.lifting(own) { $0.placeWhole(unit, on: allowed, sparing: parts) }
         }
         guard let node = self.snapshot.pods[pod].boughtNode.flatMap(self.snapshot.nodeIndex),
             self.guarantees.confined[unit.subject]?.nodes.contains(node) ?? true,
             let candidate = self.state.fit(pod, on: node)
         else { return false }
         self.place(pod, candidate)
+        return true
+    }
+
+    /// Books the parts of other gangs during the search, if the unit fits beside them. That needs pods for which counting
+    /// tells what fits: the order of booking matters to all others.
+    private mutating func placeWhole(_ unit: DemandUnit, on nodes: NodeBitset, sparing parts: [Int: [Int]]) -> Bool {
+        let (start, own): (SolverState.Checkpoint, Set<Int>) = (self.state.checkpoint, Set(unit.pods))
+        var spared: [Int] = []
+        for node in self.state.areCountable(unit.pods) ? nodes.members : [] {
+            for pod in parts[node] ?? [] where !own.contains(pod) && self.state.node(of: pod) == nil {
+                guard self.state.areCountable([pod]), let candidate = self.state.fit(pod, on: node) else { continue }
+                self.state.assume(pod, candidate)
+                spared.append(pod)
+            }
+        }
+        guard !spared.isEmpty, self.placeWhole(unit, on: nodes) else {
+            self.state.rollback(to: start)
+            return self.placeWhole(unit, on: nodes)
+        }
+        for pod in spared { self.state.release(pod) }
         return true
     }
 
