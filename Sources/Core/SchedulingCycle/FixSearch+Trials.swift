@@ -22,14 +22,9 @@ extension FixSearch {
     }
 
     /// The steps for one node or pod that a trial books. Copying one takes a single step.
-    private static let compileSteps = 32
+    private static let bookingSteps = 32
     /// A gang with more shapes of members than this is tried on the whole cluster.
     private static let shapeLimit = 8
-
-    /// A trial for `pod` in which `change` is applied to `changed`.
-    mutating func trial(for pod: Int, changing changed: Set<Int>, by change: (inout PodState) -> Void) -> Trial {
-        self.trial(for: pod, adding: [], changing: changed, by: change)
-    }
 
     /// A trial with `count` empty nodes like `pattern`. A new node has the pattern's labels, except for the hostname,
     /// so it joins the same domains.
@@ -47,9 +42,10 @@ extension FixSearch {
         return self.trial(for: pod, adding: added, changing: []) { _ in }
     }
 
-    /// Only a state without decisions can be updated, so the decisions become facts.
-    private mutating func trial(
-        for pod: Int, adding added: [NodeState], changing changed: Set<Int>, by change: (inout PodState) -> Void
+    /// A trial for `pod` in which `change` is applied to `changed`. Only a state without decisions can be updated, so the
+    /// decisions become facts.
+    mutating func trial(
+        for pod: Int, adding added: [NodeState] = [], changing changed: Set<Int>, by change: (inout PodState) -> Void
     ) -> Trial {
         var (state, changes): (SolverState, SnapshotChanges) = (self.state, SnapshotChanges())
         let (pods, decided): ([PodState], Set<Int>) = (state.snapshot.pods, state.decidedPods)
@@ -66,7 +62,7 @@ extension FixSearch {
         state.rollback(to: .start)
         let size: Int = state.nodeCount + pods.count
         let bookedCount: Int = state.update(changes) == .inPlace ? added.count + changes.pods.count : size
-        self.stepsLeft -= size + Self.compileSteps * bookedCount
+        self.stepsLeft -= size + Self.bookingSteps * bookedCount
         // Compiling may have given the pods other positions.
         return Trial(
             search: FixSearch(state: state, rules: self.rules), pod: state.snapshot.podIndex(of: pods[pod].key) ?? pod)
@@ -123,7 +119,7 @@ extension FixSearch {
         let snapshot = ClusterSnapshot(
             nodes: nodes.map { self.snapshot.nodes[$0] } + added, pods: pods,
             groups: tops.flatMap(tree.subtree(of:)).map { tree.groups[$0] }, topology: self.snapshot.topology)
-        self.stepsLeft -= Self.compileSteps * (snapshot.nodes.count + pods.count)
+        self.stepsLeft -= Self.bookingSteps * (snapshot.nodes.count + pods.count)
         return Trial(
             search: FixSearch(state: SolverState(snapshot), rules: self.rules),
             pod: kept.count { self.snapshot.pods[$0].key < self.snapshot.pods[pod].key })
