@@ -27,7 +27,7 @@ struct NodeAnswersTests {
         return asked
     }
 
-    @Test("an answer in use follows any number of changes, and one that is far behind is found anew")
+    @Test("an answer is kept through many changes if it is used between them, and dropped otherwise")
     mutating func manyChanges() {
         self.ask("often")
         self.ask("seldom")

@@ -38,7 +38,7 @@ struct BudgetTests {
         #expect(plan.pending.count { $0.fix == .relaxConstraint(.podAffinityUnsatisfied, nodeCount: 100) } == 30)
     }
 
-    @Test("nor does a fix that adds a node for a pod with rules about other pods")
+    @Test("the budget also lasts if each fix adds a node for a pod with rules about other pods")
     func addedNodes() throws {
         var nodes: [NodeState] = (0..<100).map { .gpu("n\($0)", count: 8) }
         for index in nodes.indices { nodes[index].labels["zone"] = "a" }

@@ -38,7 +38,7 @@ struct TrialCopyTests {
         }
     }
 
-    @Test("answer like a cluster that is compiled anew, in whatever order they ask", arguments: 0..<20 as Range<UInt64>)
+    @Test("each copy gives the plan of a fresh trial, whichever copy asked before", arguments: 0..<20 as Range<UInt64>)
     func anyOrder(seed: UInt64) throws {
         var random = SeededGenerator(seed: seed)
         let nodes = (0..<6).map { Self.node("n\($0)", &random) }
