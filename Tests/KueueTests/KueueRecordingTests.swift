@@ -24,7 +24,7 @@ struct KueueRecordingTests {
             try await world.addNode("gpu-\(number)", labels: "example.com/pool: gpu, example.com/rack: r1, ")
         }
         try await world.run { controller in
-            var replay = Replay(world: world)
+            var replay = Replay(world: world, cache: await controller.cache)
             for event in events { try await replay.play(event) }
             for request in replay.requests { try await world.client.delete(KueueWorld.request(request)) }
             try await eventually("no stand-in is left") {
@@ -36,12 +36,13 @@ struct KueueRecordingTests {
 
     private struct Replay {
         let world: KueueWorld
+        let cache: ClusterCache
         private(set) var requests: Set<String> = []
         private var templates: [String: JSONTree] = [:]
         /// By request.
         private var boundPods: [String: Set<String>] = [:]
 
-        init(world: KueueWorld) { self.world = world }
+        init(world: KueueWorld, cache: ClusterCache) { (self.world, self.cache) = (world, cache) }
 
         mutating func play(_ event: JSONTree) async throws {
             var object = try #require(event["object"])
@@ -60,9 +61,9 @@ struct KueueRecordingTests {
                 object[path: ["spec", "terminationGracePeriodSeconds"]] = 0
                 try await self.world.create(object)
             case ("Pod", "MODIFIED"): try await self.bind(object, name)
+            case ("PodTemplate", "DELETED"): try await self.delete(template: object, name)
             case (let kind, "DELETED"):
                 if kind == "ProvisioningRequest" { self.requests.remove(name) }
-                if kind == "PodTemplate" { self.templates[name] = nil }
                 try await self.world.client.delete(KueueWorld.path(object))
             case (let kind, "ADDED"):
                 if kind == "PodTemplate" { self.templates[name] = object }
@@ -76,6 +77,16 @@ struct KueueRecordingTests {
 
         private static func request(of pod: JSONTree) -> String {
             pod[path: ["metadata", "annotations", ProvisioningClass.requestAnnotation]]?.string ?? ""
+        }
+
+        /// Each kind has its own watch. Without the wait, the next request could be answered from this template.
+        private mutating func delete(template: JSONTree, _ name: String) async throws {
+            self.templates[name] = nil
+            try await self.world.client.delete(KueueWorld.path(template))
+            let (cache, all) = (self.cache, ResourcePath(apiVersion: "v1", plural: "podtemplates"))
+            try await eventually("Berth sees that \(name) is gone") {
+                cache.object(all, ManifestObject.Key(namespace: "vision", name: name)) == nil
+            }
         }
 
         private mutating func ask(_ request: JSONTree, _ name: String) async throws {
