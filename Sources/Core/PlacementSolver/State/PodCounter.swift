@@ -37,6 +37,11 @@ struct PodCounter {
         let constraint: TopologySpreadConstraint
     }
 
+    struct Arrival: Hashable {
+        let domain: Int32
+        let moment: Moment
+    }
+
     let subject: Subject
     /// The row in `PodCounters.labelDomains`.
     let labelRow: Int
@@ -47,6 +52,8 @@ struct PodCounter {
     /// Domains that have appeared since the counter was made may be missing at the end.
     var countByDomain: [Int32]
     var total = 0
+    /// The part of `countByDomain` that does not run `now`.
+    private(set) var laterCounts: [Arrival: Int] = [:]
 
     func counts(_ pod: PodState) -> Bool {
         switch self.subject {
@@ -62,11 +69,27 @@ struct PodCounter {
 
     func count(in domain: Int32) -> Int { domain < self.countByDomain.count ? Int(self.countByDomain[Int(domain)]) : 0 }
 
-    mutating func add(_ delta: Int32, node: Int, domain: Int32) {
+    /// The pods in the domain that run at this moment.
+    func count(in domain: Int32, at moment: Moment) -> Int {
+        guard moment < .eventually, !self.laterCounts.isEmpty else { return self.count(in: domain) }
+        return self.laterCounts.reduce(self.count(in: domain)) {
+            $1.key.domain == domain && $1.key.moment > moment ? $0 - $1.value : $0
+        }
+    }
+
+    func total(at moment: Moment) -> Int {
+        self.laterCounts.reduce(self.total) { $1.key.moment > moment ? $0 - $1.value : $0 }
+    }
+
+    mutating func add(_ delta: Int32, node: Int, domain: Int32, at moment: Moment) {
         if let eligibleNodes, !eligibleNodes.contains(node) { return }
         guard domain >= 0 else { return }
         if domain >= self.countByDomain.count { self.countByDomain.resize(to: Int(domain) + 1, with: 0) }
         self.countByDomain[Int(domain)] += delta
         self.total += Int(delta)
+        guard moment > .now else { return }
+        let arrival: Arrival = Arrival(domain: domain, moment: moment)
+        let count: Int = self.laterCounts[arrival, default: 0] + Int(delta)
+        self.laterCounts[arrival] = count == 0 ? nil : count
     }
 }

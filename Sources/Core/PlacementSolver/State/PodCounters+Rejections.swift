@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// Checks whether topology spread, affinity and anti-affinity allow a pod on a node, given all pods that currently have
-/// nodes.
+/// nodes. A spread and an affinity must hold when the pod starts, and also once all booked pods run.
 extension PodCounters {
     /// Whether a pod with a node may have an anti-affinity term that matches this pod.
     func mayKeepAway(_ pod: Int, in pods: [PodState]) -> Bool {
@@ -31,7 +31,10 @@ extension PodCounters {
         // Counters and constraints are accessed by index, because copying them would take most of the time.
         for (position, index) in shapes[shape].spreadCounters.enumerated()
         where shapes[shape].constraints.topologySpread[position].isRequired {
-            if self.allowsSpread(pod, in: pods, position, of: shapes, shape, counter: index, on: node) { continue }
+            func allows(_ moment: Moment) -> Bool {
+                self.allowsSpread(pod, in: pods, position, of: shapes, shape, counter: index, on: node, moment)
+            }
+            if allows(.eventually), self.counters[index].laterCounts.isEmpty || allows(self.moment) { continue }
             return .topologySpreadViolated(topologyKey: shapes[shape].constraints.topologySpread[position].topologyKey)
         }
         return nil
@@ -40,13 +43,14 @@ extension PodCounters {
     /// - Parameter position: The constraint's position among those of the shape.
     private func allowsSpread(
         _ pod: Int, in pods: [PodState], _ position: Int, of shapes: [PodShape], _ shape: Int, counter: Int,
-        on node: Int
+        on node: Int, _ moment: Moment
     ) -> Bool {
         let domain = self.domain(counter, node)
         guard domain >= 0 else { return false }
-        let (counts, eligible) = (self.counters[counter].countByDomain, self.counters[counter].eligibleDomains)
+        let eligible = self.counters[counter].eligibleDomains
         let isCounted = self.counters[counter].eligibleNodes?.contains(node) ?? true
-        let inDomain = isCounted || eligible.contains(Int(domain)) ? Int(counts[Int(domain)]) : 0
+        let inDomain =
+            isCounted || eligible.contains(Int(domain)) ? self.counters[counter].count(in: domain, at: moment) : 0
         let maxSkew = shapes[shape].constraints.topologySpread[position].maxSkew
         if inDomain < maxSkew { return true }
         let hasEnoughDomains =
@@ -57,14 +61,15 @@ extension PodCounters {
         if needed <= 0 { return true }
         // The total tells without a search that some domain has too few, which is the usual cause of a rejection.
         return hasEnoughDomains && self.counters[counter].total / eligible.count >= needed
-            && eligible.allSatisfy { counts[$0] >= needed }
+            && eligible.allSatisfy { self.counters[counter].count(in: Int32($0), at: moment) >= needed }
     }
 
     /// Checks in kube-scheduler's order, so that both report the same reason.
     func affinityRejection(
         _ pod: Int, in pods: [PodState], _ shape: Int, of shapes: [PodShape], on node: Int
     ) -> RejectionReason? {
-        self.ownAffinityRejection(pod, in: pods, shape, of: shapes, on: node)
+        self.ownAffinityRejection(pod, in: pods, shape, of: shapes, on: node, .eventually)
+            ?? self.ownAffinityRejection(pod, in: pods, shape, of: shapes, on: node, self.moment)
             ?? self.ownAntiAffinityRejection(shape, of: shapes, on: node)
             ?? self.heldTermRejection(pod, in: pods, on: node)
     }
@@ -101,21 +106,22 @@ extension PodCounters {
     }
 
     private func ownAffinityRejection(
-        _ pod: Int, in pods: [PodState], _ shape: Int, of shapes: [PodShape], on node: Int
+        _ pod: Int, in pods: [PodState], _ shape: Int, of shapes: [PodShape], on node: Int, _ moment: Moment
     ) -> RejectionReason? {
         let counters = shapes[shape].affinityCounters
         guard !counters.isEmpty else { return nil }
         var unsatisfiedKey: String?
         for index in counters {
             let key = self.labelDomains[self.counters[index].labelRow].key
-            guard let count = self.count(index, around: node) else { return .podAffinityUnsatisfied(topologyKey: key) }
-            if count == 0 { unsatisfiedKey = unsatisfiedKey ?? key }
+            let domain: Int32 = self.domain(index, node)
+            guard domain >= 0 else { return .podAffinityUnsatisfied(topologyKey: key) }
+            if self.counters[index].count(in: domain, at: moment) == 0 { unsatisfiedKey = unsatisfiedKey ?? key }
         }
         guard let unsatisfiedKey else { return nil }
         // The first pod of a workload with affinity to itself may start anywhere: no other pod matches yet, but the pod
         // matches its own terms.
         let isFirstOfItsKind =
-            counters.allSatisfy { self.counters[$0].total == 0 }
+            counters.allSatisfy { self.counters[$0].total(at: moment) == 0 }
             && shapes[shape].constraints.requiredPodAffinity.allSatisfy {
                 $0.matches(namespace: pods[pod].key.namespace, labels: pods[pod].labels)
             }

@@ -10,6 +10,10 @@ struct PodCounters: Sendable {
     private(set) var labelDomains: [LabelDomains] = []
     /// Finds the counters of other pods' required anti-affinity terms that may match a pod.
     private(set) var heldTerms = SelectorIndex<Int>()
+    /// See `SolverState.moment`.
+    var moment: Moment = .now
+    /// The pods that do not run `now`.
+    private var momentByPod: [Int: Moment] = [:]
 
     /// For each label key, how often the counters' terms select pods by it.
     private var selectionCounts: [String: Int] = [:]
@@ -54,14 +58,26 @@ struct PodCounters: Sendable {
 
     /// Adds a pod to the counters when it gets a node (`delta` 1), or removes it when it loses the node (`delta` -1).
     mutating func count(_ pod: Int, on node: Int, _ delta: Int32, in snapshot: ClusterSnapshot) {
-        for index in self.affected(by: pod, in: snapshot) { self.add(delta, to: index, on: node) }
+        for index in self.affected(by: pod, in: snapshot) {
+            // Anti-affinity holds against all pods, whenever they run.
+            let isTimed: Bool = !self.momentByPod.isEmpty && index >= self.holdingCounters.count
+            self.add(delta, to: index, on: node, at: isTimed ? self.momentByPod[pod] ?? .now : .now)
+        }
+    }
+
+    /// See `SolverState.start`.
+    mutating func start(_ pod: Int, on node: Int?, at moment: Moment, in snapshot: ClusterSnapshot) {
+        let counted: Int? = self.isEmpty ? nil : node
+        if let counted { self.count(pod, on: counted, -1, in: snapshot) }
+        self.momentByPod[pod] = moment == .now ? nil : moment
+        if let counted { self.count(pod, on: counted, 1, in: snapshot) }
     }
 
     /// - Parameter node: -1 for a pod without a node, which does not count.
-    private mutating func add(_ delta: Int32, to counter: Int, on node: Int) {
+    private mutating func add(_ delta: Int32, to counter: Int, on node: Int, at moment: Moment = .now) {
         guard node >= 0 else { return }
         let domain = self.labelDomains[self.counters[counter].labelRow].domainByNode[node]
-        self.counters[counter].add(delta, node: node, domain: domain)
+        self.counters[counter].add(delta, node: node, domain: domain, at: moment)
     }
 
     /// The counters that change when this pod gets or loses a node.
@@ -84,6 +100,7 @@ struct PodCounters: Sendable {
 
     /// Removes all counters but those of held terms. The other updates need that.
     mutating func removeCountersOfClasses() {
+        self.momentByPod.removeAll()
         guard !self.counters.isEmpty || !self.countersByPod.isEmpty else { return }
         while self.counters.count > self.holdingCounters.count {
             self.countSelections(of: self.counters.removeLast().subject, -1)
@@ -219,7 +236,8 @@ struct PodCounters: Sendable {
         for pod in candidates.map(Array.init) ?? Array(nodeByPod.indices) {
             let node = nodeByPod[pod]
             guard node >= 0, counter.counts(snapshot.pods[pod]) else { continue }
-            counter.add(1, node: Int(node), domain: domains.domainByNode[Int(node)])
+            let moment: Moment = pods == nil ? self.momentByPod[pod] ?? .now : .now
+            counter.add(1, node: Int(node), domain: domains.domainByNode[Int(node)], at: moment)
         }
         if let term = subject.countedTerm { self.countedTerms.add(index, term.selector) }
         self.countSelections(of: subject, 1)

@@ -66,6 +66,7 @@ struct PlacementRound {
             areIsolated = cycle.hasIsolatedReservations
             plan.spreadGangs = cycle.spreadGangs()
             cycle.state.expectLater(cycle.reservations.pods, false)
+            cycle.state.start(cycle.reservations.pods, at: .now)
             swap(&facts, &cycle.state)
             facts.rollback(to: start)
             plan.setAside = containment.workloads(facts)

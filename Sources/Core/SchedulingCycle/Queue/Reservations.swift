@@ -4,7 +4,8 @@ import SchedulingModel
 /// Capacity that is kept for pods that cannot start yet, so that pods of lower priority do not take it.
 ///
 /// A reserved pod is booked in the solver's state on its future node, beside the pods that have yet to leave. Pods that
-/// are placed afterwards must therefore fit both before and after these are gone.
+/// are placed afterwards must therefore fit both before and after these are gone. For their affinity and spreads,
+/// a pod that starts now relies on no reserved pod, and a reserved one only on preemptors. See `Moment`.
 ///
 /// Protocol of use: 1. `looking` tells whether a workload would fit later; 2. `reserve` books it; 3. `withdraw` removes
 /// all reserved pods from the state before the plan is reported.
@@ -75,7 +76,8 @@ struct Reservations {
     func trying<Result>(on state: inout SolverState, _ body: (inout SolverState) -> Result) -> Result {
         state.expectLater(self.pods, false)
         defer { state.expectLater(self.pods, true) }
-        let start = state.checkpoint
+        let (start, moment) = (state.checkpoint, exchange(&state.moment, with: .afterEvictions))
+        defer { state.moment = moment }
         defer { state.rollback(to: start) }
         return body(&state)
     }
@@ -99,9 +101,10 @@ struct Reservations {
 
     /// Reserves these places, all or none, which are free once the `awaited` pods are gone.
     mutating func reserve(
-        _ places: [(pod: Int, node: Int)], awaiting awaited: [Int], in state: inout SolverState
+        _ places: [(pod: Int, node: Int)], awaiting awaited: [Int], at moment: Moment = .eventually,
+        in state: inout SolverState
     ) -> Bool {
-        !self.book(besides: awaited, in: &state) { state in
+        !self.book(besides: awaited, at: moment, in: &state) { state in
             for (pod, node) in places {
                 guard state.node(of: pod) == nil, let candidate = state.fit(pod, on: node) else { return [] }
                 state.assume(pod, candidate)
@@ -115,12 +118,12 @@ struct Reservations {
         let nodes: Set<Int> = Set(places.map(\.node))
         let isLocal: Bool = state.areLocal(places.map(\.pod))
         let awaited: Set<Int> = self.leaving.filter { !isLocal || state.node(of: $0).map(nodes.contains) == true }
-        return self.reserve(places, awaiting: awaited.sorted(), in: &state)
+        return self.reserve(places, awaiting: awaited.sorted(), at: .afterEvictions, in: &state)
     }
 
     /// Reserves places that were found while `looking`.
     mutating func reserve(_ places: [(pod: Int, place: Candidate)], in state: inout SolverState) {
-        _ = self.book(besides: self.leaving.sorted(), in: &state) { state in
+        _ = self.book(besides: self.leaving.sorted(), at: .afterEvictions, in: &state) { state in
             for (pod, place) in places { state.assume(pod, place) }
             return places.map(\.pod)
         }
@@ -131,10 +134,11 @@ struct Reservations {
     /// - Returns: The pods that got a reservation.
     mutating func reserve(
         for subject: DemandUnit.Subject, on nodes: NodeBitset? = nil, evicting victims: [Int],
-        in state: inout SolverState
+        at moment: Moment = .afterEvictions, in state: inout SolverState
     ) -> [Int] {
         defer { self.leaving.formUnion(victims) }
-        return self.book(besides: self.leavingPods(before: [subject], on: nodes, state) + victims, in: &state) {
+        let leaving: [Int] = self.leavingPods(before: [subject], on: nodes, state) + victims
+        return self.book(besides: leaving, at: moment, in: &state) {
             subject.place(on: &$0, PreemptionSearch.query(on: nodes))
         }
     }
@@ -174,7 +178,8 @@ struct Reservations {
     /// Makes unlisted reservations for those of these workloads that have neither a node nor a reservation.
     mutating func reserve(forPatients subjects: [DemandUnit.Subject], in state: inout SolverState) {
         for subject in subjects {
-            self.bookedPatients.append((subject, self.reserve(for: subject, evicting: [], in: &state)))
+            // The plan does not list them, so nothing in it may rely on them.
+            self.bookedPatients.append((subject, self.reserve(for: subject, evicting: [], at: .eventually, in: &state)))
         }
     }
 
@@ -190,7 +195,7 @@ struct Reservations {
             !gang.contains(where: { snapshot.pods[$0].schedulingPhase == .pending })
         else { return }
         let leaving = state.pods(on: node).filter { snapshot.pods[$0].isLeaving || self.leaving.contains($0) }
-        _ = self.book(besides: leaving, in: &state) { state in
+        _ = self.book(besides: leaving, at: .eventually, in: &state) { state in
             state.assume(pod, state.fit(pod, on: node) ?? state.overcommittedPlace(of: pod, on: node))
             return [pod]
         }
@@ -198,11 +203,14 @@ struct Reservations {
 
     /// Reserves the places that `place` finds while the `leaving` pods are removed.
     private mutating func book(
-        besides leaving: [Int], in state: inout SolverState, _ place: (inout SolverState) -> [Int]
+        besides leaving: [Int], at moment: Moment, in state: inout SolverState, _ place: (inout SolverState) -> [Int]
     ) -> [Int] {
         state.expectLater(self.pods, false)
         defer { state.expectLater(self.pods, true) }
+        let before: Moment = exchange(&state.moment, with: .afterEvictions)
         let booked = state.placing(without: leaving, place)
+        state.moment = before
+        state.start(booked, at: moment)
         self.pods += booked
         return booked
     }
@@ -211,6 +219,7 @@ struct Reservations {
     mutating func cancel(_ pods: [Int], in state: inout SolverState) {
         state.expectLater(pods, false)
         for pod in pods { state.release(pod) }
+        state.start(pods, at: .now)
         self.pods.removeAll(where: Set(pods).contains)
     }
 
@@ -218,6 +227,7 @@ struct Reservations {
     func withdraw(from state: inout SolverState) {
         state.expectLater(self.pods, false)
         for pod in self.pods { state.release(pod) }
+        state.start(self.pods, at: .now)
     }
 }
 
