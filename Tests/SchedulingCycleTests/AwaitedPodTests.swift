@@ -143,9 +143,14 @@ struct AwaitedPodTests {
         #expect(try cluster.plan().assignments.map { "\($0.pod.name) \($0.node)" }.sorted() == ["a-0 n2", "single n1"])
     }
 
-    @Test("a gang leaves another gang its part of a machine that was bought for both")
-    func sharedBoughtNode() throws {
+    enum Sharing: CaseIterable { case alike, higherPriority, standIns, lastReplica, exclusiveDomain, antiAffinity }
+
+    @Test("a gang leaves other work its part of a machine that was bought for both", arguments: Sharing.allCases)
+    func sharedBoughtNode(_ sharing: Sharing) throws {
         var cluster = QueuedCluster(nodes: 3)
+        cluster.nodes[1].isSpot = true
+        let selector = LabelSelector([LabelRequirement(key: "app", .isIn(["other"]))])
+        let apart = PodAffinityTerm(selector: selector, namespaces: nil, topologyKey: "kubernetes.io/hostname")
         // Gang a has half of n0, and n1. Gang b has the other half, and n2.
         for (name, nodes) in [("a", ["n0", "n1", "n1"]), ("b", ["n0", "n2", "n2"])] {
             let key = PodGroupKey(namespace: "ml", name: name)
@@ -154,11 +159,47 @@ struct AwaitedPodTests {
                 cluster.wait("\(name)-\(rank)", 4, hours: 0) {
                     ($0.group, $0.boughtNode) = (key, NodeName(node))
                     $0.constraints.avoidsSpot = name == "b"
+                    guard name == "a" else { return }
+                    if sharing == .higherPriority || sharing == .standIns { $0.priority = 10 }
+                    if sharing == .lastReplica {
+                        $0.runTime.isService = true
+                        $0.replica = Replica(service: ServiceKey(namespace: "ml", name: "a"), isReady: false)
+                        $0.replica?.loss = .last
+                    }
+                    if sharing == .antiAffinity { $0.constraints.requiredPodAntiAffinity = [apart] }
                 }
             }
         }
-        cluster.nodes[1].isSpot = true
+        if sharing == .exclusiveDomain {
+            for index in cluster.nodes.indices { cluster.nodes[index].labels["rack"] = "r" }
+            cluster.groups[0].exclusiveAxis = .label("rack")
+        }
+        if sharing == .standIns {
+            let standIn = StandIn(for: .gang(cluster.groups[1].key), because: .newNodes)
+            for (number, pod) in cluster.pods.suffix(3).enumerated() {
+                let node = try #require(pod.boughtNode)
+                cluster.pods.append(pod.standingIn(standIn, number: number, on: node, cluster.policy))
+            }
+        }
         #expect(try cluster.plan().assignments.count == 6)
+    }
+
+    @Test("a gang that needs another's part of a machine still keeps to its own machines")
+    func lostPart() throws {
+        var cluster = QueuedCluster(nodes: 3)
+        cluster.nodes[2].isSpot = true
+        cluster.run("intruder", 4, on: "n0") { $0.priority = 100 }
+        for (name, nodes) in [("a", ["n0", "n2", "n2"]), ("b", ["n0", "n1"])] {
+            let key = PodGroupKey(namespace: "ml", name: name)
+            cluster.groups.append(PodGroup(key: key, minMember: nodes.count))
+            for (rank, node) in nodes.enumerated() {
+                cluster.wait("\(name)-\(rank)", 4, hours: 0) {
+                    ($0.group, $0.boughtNode, $0.priority) = (key, NodeName(node), name == "a" ? 10 : 0)
+                    $0.constraints.avoidsSpot = name == "b"
+                }
+            }
+        }
+        #expect(try cluster.plan().assignments.count == 5)
     }
 
     @Test("two gangs start on one bought machine whose device plugin picks the cards in turn")

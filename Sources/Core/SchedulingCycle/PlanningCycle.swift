@@ -213,8 +213,13 @@ struct PlanningCycle {
 
     mutating func place(_ pod: Int, _ candidate: Candidate) {
         self.state.assume(pod, candidate)
-        self.placedPods.append(pod)
-        self.explainer.forget([pod])
+        self.notePlaced([pod])
+    }
+
+    /// Makes these assumed pods a part of the plan.
+    mutating func notePlaced(_ pods: [Int]) {
+        self.placedPods += pods
+        self.explainer.forget(pods)
     }
 
     var gangQuery: GangQuery {
@@ -230,8 +235,7 @@ struct PlanningCycle {
         let outcome = isRefused ? .noRoom : self.state.placeGroup(group, self.gangQuery)
         if let key, !isRefused, outcome == .noRoom { self.refusedGangs[key] = self.state.checkpoint }
         if case .satisfied(let placed) = outcome {
-            self.placedPods += placed
-            self.explainer.forget(placed)
+            self.notePlaced(placed)
         }
         guard self.configuration.detail > .decisions else { return outcome }
         let waiting = isRefused ? pods : pods.filter { self.state.node(of: $0) == nil }

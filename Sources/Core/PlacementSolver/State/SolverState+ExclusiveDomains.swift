@@ -2,7 +2,7 @@ package import SchedulingModel
 
 extension SolverState {
     /// Reserves the domains of placed members for every group of the subtree that needs exclusive domains.
-    mutating func claimExclusive(_ top: Int) {
+    package mutating func claimExclusive(_ top: Int) {
         guard self.groups.hasExclusiveGroups else { return }
         for group in self.groups.subtree(of: top) { self.claimOwnDomains(group) }
     }

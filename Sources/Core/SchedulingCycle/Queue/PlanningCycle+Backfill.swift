@@ -101,8 +101,7 @@ extension PlanningCycle {
             return !placed.isEmpty
         }
         guard !placed.isEmpty else { return false }
-        self.placedPods += placed
-        self.explainer.forget(placed)
+        self.notePlaced(placed)
         for hold in lenders {
             let nodes = Set(self.holds.all[hold].nodes)
             let borrowers = placed.filter { self.state.node(of: $0).map(nodes.contains) ?? false }

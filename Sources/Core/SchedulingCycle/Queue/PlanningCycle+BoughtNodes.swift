@@ -14,16 +14,16 @@ extension PlanningCycle {
             self.refuseLoans(to: first.filter(self.isBoundByGuarantees))
             first.removeAll { self.guarantees.refused[$0.subject] != nil || self.hasStarted($0) }
         }
+        let parts: [Int: [Int]] = first.contains { $0.singlePod == nil } ? self.plannedParts() : [:]
         // A service without replicas takes the first node that comes.
-        let dark: [DemandUnit] = first.filter { $0.ticket.loss == .last && !self.placeOnBoughtNodes($0) }
+        let dark: [DemandUnit] = first.filter { $0.ticket.loss == .last && !self.placeOnBoughtNodes($0, parts) }
         if !dark.isEmpty, case let passage = self.passage(past: first, among: units) {
             for unit in dark { _ = self.pass(unit, passage) }
         }
-        // A gang chooses among its nodes, so it could take the part of one that is meant for other work.
-        for unit in first where unit.ticket.loss != .last && unit.singlePod != nil { _ = self.placeOnBoughtNodes(unit) }
-        let gangs: [DemandUnit] = first.filter { $0.ticket.loss != .last && $0.singlePod == nil }
-        let parts: [Int: [Int]] = self.unheldParts(of: gangs)
-        for gang in gangs { _ = self.placeOnBoughtNodes(gang, sparing: parts) }
+        // Single pods go first, because they have no other node to choose.
+        first.removeAll { $0.ticket.loss == .last }
+        for unit in first where unit.singlePod != nil { _ = self.placeOnBoughtNodes(unit, parts) }
+        for unit in first where unit.singlePod == nil { _ = self.placeOnBoughtNodes(unit, parts) }
         return units.filter { !self.hasStarted($0) && self.guarantees.refused[$0.subject] == nil }[...]
     }
 
@@ -46,26 +46,35 @@ extension PlanningCycle {
         return allowed
     }
 
-    /// For each bought node, the pods that are planned for it. Units with stand-ins have their parts held already.
-    private func unheldParts(of units: [DemandUnit]) -> [Int: [Int]] {
-        let held: Set<StandIn.Workload?> = Set(self.holds.all.map(\.standIn?.workload))
+    /// For each bought node, the pods of all priorities that are planned for it and have no reservation.
+    /// A gang with stand-ins counts by those.
+    private func plannedParts() -> [Int: [Int]] {
+        let pods: [PodState] = self.snapshot.pods
+        let standIns: [Int] = self.unreservedStandIns.flatMap(\.pods).filter { pods[$0].standIn?.cause == .newNodes }
+        let all: [StandIn?] = self.holds.all.map(\.standIn) + standIns.map { pods[$0].standIn }
+        let held: Set<PodGroupKey> = Set(all.compactMap { $0?.cause == .newNodes ? $0?.workload.gang : nil })
+        let buyers: [DemandUnit] = self.demand.filter {
+            $0.hasBoughtNode && self.workload(of: $0.pods[0]).gang.map(held.contains) != true
+        }
         var parts: [Int: [Int]] = [:]
-        for pod in units.filter({ !held.contains(self.workload(of: $0.pods[0])) }).flatMap(\.pods) {
-            guard let node = self.snapshot.pods[pod].boughtNode.flatMap(self.snapshot.nodeIndex) else { continue }
-            parts[node, default: []].append(pod)
+        for pod in standIns + buyers.flatMap(\.pods) {
+            let name: NodeName? = pods[pod].standIn == nil ? pods[pod].boughtNode : pods[pod].nominatedNode
+            if let node = name.flatMap(self.snapshot.nodeIndex) { parts[node, default: []].append(pod) }
         }
         return parts
     }
 
-    /// - Parameter parts: By node, the pods for which a gang leaves room.
-    private mutating func placeOnBoughtNodes(_ unit: DemandUnit, sparing parts: [Int: [Int]] = [:]) -> Bool {
+    /// A single pod goes to its planned node. A gang chooses among its nodes, and leaves others their `parts` if it can.
+    private mutating func placeOnBoughtNodes(_ unit: DemandUnit, _ parts: [Int: [Int]]) -> Bool {
         guard unit.hasBoughtNode else { return false }
         guard let pod = unit.singlePod else {
             let own: [NodeHolds.Hold] = self.standInHolds(of: unit)
             var nodes: NodeBitset = self.boughtNodes(of: [unit])
             for node in own.flatMap(\.nodes) { nodes.insert(node) }
             let allowed: NodeBitset = self.confining(nodes, for: unit)
-            return self.lifting(own) { $0.placeWhole(unit, on: allowed, sparing: parts) }
+            return self.lifting(own) {
+                $0.placeWhole(unit, on: allowed, besides: parts) || $0.placeWhole(unit, on: allowed)
+            }
         }
         guard let node = self.snapshot.pods[pod].boughtNode.flatMap(self.snapshot.nodeIndex),
             self.guarantees.confined[unit.subject]?.nodes.contains(node) ?? true,
@@ -75,23 +84,32 @@ extension PlanningCycle {
         return true
     }
 
-    /// Books the parts of other gangs during the search, if the unit fits beside them. That needs pods for which counting
-    /// tells what fits: the order of booking matters to all others.
-    private mutating func placeWhole(_ unit: DemandUnit, on nodes: NodeBitset, sparing parts: [Int: [Int]]) -> Bool {
-        let (start, own): (SolverState.Checkpoint, Set<Int>) = (self.state.checkpoint, Set(unit.pods))
-        var spared: [Int] = []
-        for node in self.state.areCountable(unit.pods) ? nodes.members : [] {
-            for pod in parts[node] ?? [] where !own.contains(pod) && self.state.node(of: pod) == nil {
-                guard self.state.areCountable([pod]), let candidate = self.state.fit(pod, on: node) else { continue }
+    /// The other pods are booked only while the nodes are chosen. Which devices a member gets must not depend on them.
+    ///
+    /// - Returns: False also if no other work has a part of these nodes.
+    private mutating func placeWhole(_ unit: DemandUnit, on nodes: NodeBitset, besides parts: [Int: [Int]]) -> Bool {
+        let start: SolverState.Checkpoint = self.state.checkpoint
+        let own: StandIn.Workload = self.workload(of: unit.pods[0])
+        for node in nodes.members {
+            for pod in parts[node] ?? [] where self.state.node(of: pod) == nil {
+                let other: StandIn.Workload = self.snapshot.pods[pod].standIn?.workload ?? self.workload(of: pod)
+                guard other != own, let candidate = self.state.fit(pod, on: node) else { continue }
                 self.state.assume(pod, candidate)
-                spared.append(pod)
             }
         }
-        guard !spared.isEmpty, self.placeWhole(unit, on: nodes) else {
-            self.state.rollback(to: start)
-            return self.placeWhole(unit, on: nodes)
+        guard self.state.checkpoint != start else { return false }
+        let places: [(pod: Int, node: Int?)] = self.assumeWhole(unit, on: nodes).map { ($0, self.state.node(of: $0)) }
+        self.state.rollback(to: start)
+        for (pod, node) in places {
+            guard let node, let candidate = self.state.fit(pod, on: node) else {
+                self.state.rollback(to: start)
+                return false
+            }
+            self.state.assume(pod, candidate)
         }
-        for pod in spared { self.state.release(pod) }
+        guard !places.isEmpty, case .group(let top) = unit.subject else { return false }
+        self.state.claimExclusive(top)
+        self.notePlaced(places.map(\.pod))
         return true
     }
 

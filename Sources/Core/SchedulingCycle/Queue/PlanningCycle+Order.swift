@@ -118,8 +118,7 @@ extension PlanningCycle {
                 return true
             }
             guard isPlaced else { return false }
-            self.placedPods += unit.pods
-            self.explainer.forget(unit.pods)
+            self.notePlaced(unit.pods)
             return true
         }
         return units.filter { unit in unit.pods.contains { self.state.node(of: $0) == nil } }
@@ -181,15 +180,20 @@ extension PlanningCycle {
 
     /// Places all pods of the unit on these nodes, or none.
     mutating func placeWhole(_ unit: DemandUnit, on nodes: NodeBitset) -> Bool {
+        let placed: [Int] = self.assumeWhole(unit, on: nodes)
+        self.notePlaced(placed)
+        return !placed.isEmpty
+    }
+
+    /// Like `placeWhole`, but changes only the solver's state. Returns the pods in the order of their booking.
+    mutating func assumeWhole(_ unit: DemandUnit, on nodes: NodeBitset) -> [Int] {
         var (query, start) = (self.gangQuery, self.state.checkpoint)
         query.nodes = nodes
         let placed = self.losesMembers(unit) ? [] : unit.subject.place(on: &self.state, query)
         guard placed.count == unit.pods.count else {
             self.state.rollback(to: start)
-            return false
+            return []
         }
-        self.placedPods += placed
-        self.explainer.forget(placed)
-        return true
+        return placed
     }
 }

@@ -210,8 +210,7 @@ extension PlanningCycle {
         var query: GangQuery = self.gangQuery
         query.nodes = nodes
         let placed: [Int] = self.losesMembers(unit) ? [] : unit.subject.place(on: &self.state, query)
-        self.placedPods += placed
-        self.explainer.forget(placed)
+        self.notePlaced(placed)
         let rest: [Int] = unit.pods.filter { self.state.node(of: $0) == nil }
         if rest.count < unit.pods.count, !rest.isEmpty {
             let detail: String = "the gang has its minimum, and no further GPUs that it may use are free"
