@@ -62,6 +62,35 @@ struct ReservedPartnerTests {
         #expect(plan.preemptions.isEmpty)
     }
 
+    @Test("an overdue pod reserves beside an overdue partner")
+    func overduePartner() throws {
+        var cluster = QueuedCluster(nodes: 2)
+        for index in cluster.nodes.indices {
+            cluster.nodes[index].labels["zone"] = "z"
+            cluster.run("job-\(index)", 8, on: "n\(index)")
+        }
+        cluster.wait("first", 8, hours: 21) { $0.labels = ["app": "x"] }
+        cluster.wait("follower", 8, hours: 20) { Self.follow(&$0) }
+        #expect(try cluster.plan().reservations.count == 2)
+    }
+
+    @Test("a spread must hold after a preemptor has started, and before an overdue pod has")
+    func spreadBetweenReservations() throws {
+        var cluster = Self.cluster()
+        cluster.nodes[1] = .gpu("n1", count: 4)
+        cluster.nodes.append(.gpu("n2", count: 1))
+        (cluster.nodes[1].labels["zone"], cluster.nodes[2].labels["zone"]) = ("z1", "z0")
+        cluster.wait("overdue", 4, hours: 20) { ($0.priority, $0.labels) = (5, ["app": "x"]) }
+        cluster.wait("small", 1, hours: 0) { $0.labels = ["app": "x"] }
+        for index in 2...4 {
+            cluster.pods[index].constraints.topologySpread = [
+                TopologySpreadConstraint(maxSkew: 1, topologyKey: "zone", selector: Self.selector)
+            ]
+        }
+        let plan = try cluster.plan()
+        #expect(plan.assignments.isEmpty && plan.preemptions.count == 1)
+    }
+
     @Test("a spread must hold before the reserved pod starts")
     func spread() throws {
         var cluster = Self.cluster()

@@ -37,9 +37,18 @@ struct PodCounter {
         let constraint: TopologySpreadConstraint
     }
 
-    struct Arrival: Hashable {
-        let domain: Int32
-        let moment: Moment
+    /// The counted pods that do not run `now`.
+    struct LaterCount {
+        var afterEvictions: Int = 0
+        var eventually: Int = 0
+
+        func after(_ moment: Moment) -> Int {
+            (moment < .afterEvictions ? self.afterEvictions : 0) + (moment < .eventually ? self.eventually : 0)
+        }
+
+        mutating func add(_ delta: Int, at moment: Moment) {
+            if moment == .afterEvictions { self.afterEvictions += delta } else { self.eventually += delta }
+        }
     }
 
     let subject: Subject
@@ -52,8 +61,8 @@ struct PodCounter {
     /// Domains that have appeared since the counter was made may be missing at the end.
     var countByDomain: [Int32]
     var total = 0
-    /// The part of `countByDomain` that does not run `now`.
-    private(set) var laterCounts: [Arrival: Int] = [:]
+    private(set) var laterByDomain: [Int32: LaterCount] = [:]
+    private(set) var laterTotal: LaterCount = LaterCount()
 
     func counts(_ pod: PodState) -> Bool {
         switch self.subject {
@@ -71,15 +80,13 @@ struct PodCounter {
 
     /// The pods in the domain that run at this moment.
     func count(in domain: Int32, at moment: Moment) -> Int {
-        guard moment < .eventually, !self.laterCounts.isEmpty else { return self.count(in: domain) }
-        return self.laterCounts.reduce(self.count(in: domain)) {
-            $1.key.domain == domain && $1.key.moment > moment ? $0 - $1.value : $0
-        }
+        self.count(in: domain) - (self.changes(after: moment) ? self.laterByDomain[domain]?.after(moment) ?? 0 : 0)
     }
 
-    func total(at moment: Moment) -> Int {
-        self.laterCounts.reduce(self.total) { $1.key.moment > moment ? $0 - $1.value : $0 }
-    }
+    func total(at moment: Moment) -> Int { self.total - self.laterTotal.after(moment) }
+
+    /// Whether the counts at this moment can differ from those once all pods run.
+    func changes(after moment: Moment) -> Bool { self.laterTotal.after(moment) > 0 }
 
     mutating func add(_ delta: Int32, node: Int, domain: Int32, at moment: Moment) {
         if let eligibleNodes, !eligibleNodes.contains(node) { return }
@@ -88,8 +95,7 @@ struct PodCounter {
         self.countByDomain[Int(domain)] += delta
         self.total += Int(delta)
         guard moment > .now else { return }
-        let arrival: Arrival = Arrival(domain: domain, moment: moment)
-        let count: Int = self.laterCounts[arrival, default: 0] + Int(delta)
-        self.laterCounts[arrival] = count == 0 ? nil : count
+        self.laterByDomain[domain, default: LaterCount()].add(Int(delta), at: moment)
+        self.laterTotal.add(Int(delta), at: moment)
     }
 }

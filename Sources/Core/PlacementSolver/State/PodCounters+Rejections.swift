@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// Checks whether topology spread, affinity and anti-affinity allow a pod on a node, given all pods that currently have
-/// nodes. A spread and an affinity must hold when the pod starts, and also once all booked pods run.
+/// nodes. A spread and an affinity must hold at the `moment` when the pod starts, and at each later one.
 extension PodCounters {
     /// Whether a pod with a node may have an anti-affinity term that matches this pod.
     func mayKeepAway(_ pod: Int, in pods: [PodState]) -> Bool {
@@ -32,12 +32,17 @@ extension PodCounters {
         for (position, index) in shapes[shape].spreadCounters.enumerated()
         where shapes[shape].constraints.topologySpread[position].isRequired {
             func allows(_ moment: Moment) -> Bool {
-                self.allowsSpread(pod, in: pods, position, of: shapes, shape, counter: index, on: node, moment)
+                !self.isChecked(index, at: moment)
+                    || self.allowsSpread(pod, in: pods, position, of: shapes, shape, counter: index, on: node, moment)
             }
-            if allows(.eventually), self.counters[index].laterCounts.isEmpty || allows(self.moment) { continue }
+            if allows(.eventually), allows(.afterEvictions), allows(.now) { continue }
             return .topologySpreadViolated(topologyKey: shapes[shape].constraints.topologySpread[position].topologyKey)
         }
         return nil
+    }
+
+    private func isChecked(_ counter: Int, at moment: Moment) -> Bool {
+        moment == .eventually || moment >= self.moment && self.counters[counter].changes(after: moment)
     }
 
     /// - Parameter position: The constraint's position among those of the shape.
@@ -69,7 +74,8 @@ extension PodCounters {
         _ pod: Int, in pods: [PodState], _ shape: Int, of shapes: [PodShape], on node: Int
     ) -> RejectionReason? {
         self.ownAffinityRejection(pod, in: pods, shape, of: shapes, on: node, .eventually)
-            ?? self.ownAffinityRejection(pod, in: pods, shape, of: shapes, on: node, self.moment)
+            ?? self.ownAffinityRejection(pod, in: pods, shape, of: shapes, on: node, .afterEvictions)
+            ?? self.ownAffinityRejection(pod, in: pods, shape, of: shapes, on: node, .now)
             ?? self.ownAntiAffinityRejection(shape, of: shapes, on: node)
             ?? self.heldTermRejection(pod, in: pods, on: node)
     }
@@ -109,7 +115,7 @@ extension PodCounters {
         _ pod: Int, in pods: [PodState], _ shape: Int, of shapes: [PodShape], on node: Int, _ moment: Moment
     ) -> RejectionReason? {
         let counters = shapes[shape].affinityCounters
-        guard !counters.isEmpty else { return nil }
+        guard counters.contains(where: { self.isChecked($0, at: moment) }) else { return nil }
         var unsatisfiedKey: String?
         for index in counters {
             let key = self.labelDomains[self.counters[index].labelRow].key

@@ -5,7 +5,7 @@ import SchedulingModel
 ///
 /// A reserved pod is booked in the solver's state on its future node, beside the pods that have yet to leave. Pods that
 /// are placed afterwards must therefore fit both before and after these are gone. For their affinity and spreads,
-/// a pod that starts now relies on no reserved pod, and a reserved one only on preemptors. See `Moment`.
+/// a pod that starts now relies on no reserved pod, and a preemptor only on those that start as soon. See `Moment`.
 ///
 /// Protocol of use: 1. `looking` tells whether a workload would fit later; 2. `reserve` books it; 3. `withdraw` removes
 /// all reserved pods from the state before the plan is reported.
@@ -40,6 +40,7 @@ struct Reservations {
     /// rolled back.
     func looking<Result>(at state: inout SolverState, _ body: (inout SolverState) -> Result) -> Result {
         self.trying(on: &state) { state in
+            state.moment = .afterEvictions
             for pod in self.leaving.sorted() { state.release(pod) }
             return body(&state)
         }
@@ -51,6 +52,7 @@ struct Reservations {
         _ body: (inout SolverState) -> Result
     ) -> Result {
         self.trying(on: &state) { state in
+            state.moment = .afterEvictions
             for pod in self.leavingPods(before: subjects, on: nodes, state) { state.release(pod) }
             return body(&state)
         }
@@ -76,7 +78,7 @@ struct Reservations {
     func trying<Result>(on state: inout SolverState, _ body: (inout SolverState) -> Result) -> Result {
         state.expectLater(self.pods, false)
         defer { state.expectLater(self.pods, true) }
-        let (start, moment) = (state.checkpoint, exchange(&state.moment, with: .afterEvictions))
+        let (start, moment) = (state.checkpoint, exchange(&state.moment, with: .eventually))
         defer { state.moment = moment }
         defer { state.rollback(to: start) }
         return body(&state)
@@ -134,11 +136,11 @@ struct Reservations {
     /// - Returns: The pods that got a reservation.
     mutating func reserve(
         for subject: DemandUnit.Subject, on nodes: NodeBitset? = nil, evicting victims: [Int],
-        at moment: Moment = .afterEvictions, in state: inout SolverState
+        in state: inout SolverState
     ) -> [Int] {
         defer { self.leaving.formUnion(victims) }
         let leaving: [Int] = self.leavingPods(before: [subject], on: nodes, state) + victims
-        return self.book(besides: leaving, at: moment, in: &state) {
+        return self.book(besides: leaving, at: .afterEvictions, in: &state) {
             subject.place(on: &$0, PreemptionSearch.query(on: nodes))
         }
     }
@@ -178,8 +180,7 @@ struct Reservations {
     /// Makes unlisted reservations for those of these workloads that have neither a node nor a reservation.
     mutating func reserve(forPatients subjects: [DemandUnit.Subject], in state: inout SolverState) {
         for subject in subjects {
-            // The plan does not list them, so nothing in it may rely on them.
-            self.bookedPatients.append((subject, self.reserve(for: subject, evicting: [], at: .eventually, in: &state)))
+            self.bookedPatients.append((subject, self.reserve(for: subject, evicting: [], in: &state)))
         }
     }
 
@@ -195,7 +196,7 @@ struct Reservations {
             !gang.contains(where: { snapshot.pods[$0].schedulingPhase == .pending })
         else { return }
         let leaving = state.pods(on: node).filter { snapshot.pods[$0].isLeaving || self.leaving.contains($0) }
-        _ = self.book(besides: leaving, at: .eventually, in: &state) { state in
+        _ = self.book(besides: leaving, at: .afterEvictions, in: &state) { state in
             state.assume(pod, state.fit(pod, on: node) ?? state.overcommittedPlace(of: pod, on: node))
             return [pod]
         }
@@ -207,7 +208,7 @@ struct Reservations {
     ) -> [Int] {
         state.expectLater(self.pods, false)
         defer { state.expectLater(self.pods, true) }
-        let before: Moment = exchange(&state.moment, with: .afterEvictions)
+        let before: Moment = exchange(&state.moment, with: moment)
         let booked = state.placing(without: leaving, place)
         state.moment = before
         state.start(booked, at: moment)

@@ -10,7 +10,11 @@ package struct UnheldCapacity {
     private var nodesByDomains: [[TopologyDomain]: NodeBitset] = [:]
     private var nodesByModel: [NodeState.ModelName: NodeBitset] = [:]
 
-    package init(_ trial: Trial) { (self.trial, self.cycle) = (trial, trial.cycleWithoutStarts()) }
+    package init(_ trial: Trial) {
+        (self.trial, self.cycle) = (trial, trial.cycleWithoutStarts())
+        // The gangs start later, and their own members may have reservations.
+        self.cycle.state.moment = .eventually
+    }
 
     /// The nodes of those waiting members of one gang that fit, the largest first.
     ///
