@@ -36,7 +36,7 @@ struct FutureCluster {
             nodes[name] = node.state
             if let token = node.token { self.tokens[name] = token }
         }
-        let early: [String: [NodeName]] = Self.countingEarlyNodes(nodes, view)
+        let early: [String: [NodeName]] = EarlyNodes.byLaunch(among: nodes, view)
         for launch in view.launches.all {
             let present: [NodeName] = early[launch.claim.token] ?? []
             for name in present { self.tokens[name] = launch.claim.token }
@@ -79,29 +79,6 @@ struct FutureCluster {
         }
         trial.replace(nodes: Array(nodes.values), pods: Self.holding(nodes, for: pods, view))
         (self.trial, self.snapshot) = (trial, trial.snapshot)
-    }
-
-    /// By token: the nodes that have come, and must not count as missing too. A node without an owner counts for the oldest
-    /// launch of its offering, unless other work uses it or a purchase may have counted on it.
-    private static func countingEarlyNodes(_ nodes: [NodeName: NodeState], _ view: ClusterView) -> [String: [NodeName]]
-    {
-        let early: EarlyNodes = EarlyNodes(of: view.launches, view.poolView)
-        var counted: [String: [NodeName]] = early.named
-        for (offering, alike) in early.alike {
-            let claims: [LaunchClaim] = view.launches.busy.map(\.claim)
-                .filter { $0.phase == .launching && $0.offeringID == offering }
-                .sorted { ($0.sinceMillis, $0.token) < ($1.sinceMillis, $1.token) }
-            for node in alike where nodes[node.name]?.isClosed == false {
-                let isUsedByOthers: Bool = view.workPods(on: node.name).contains { pod in
-                    !claims.contains { $0.plans(view.workload(of: pod.state)) }
-                }
-                guard !isUsedByOthers, let claim = claims.first(where: { counted[$0.token]?.count ?? 0 < $0.count }),
-                    node.creationSeconds > claim.sinceMillis / 1000
-                else { continue }
-                counted[claim.token, default: []].append(node.name)
-            }
-        }
-        return counted
     }
 
     /// Keeps the pods that have yet to move off the places of earlier moves. Any pod of a controller may take its stand-ins'

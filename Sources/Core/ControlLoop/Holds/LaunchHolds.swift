@@ -80,7 +80,7 @@ struct LaunchHolds {
         on known: [NodeName: NodeState], _ view: ClusterView, demand: @escaping (StandIn.Workload) -> [PodState]
     ) {
         self.demand = RecordedDemand(demand)
-        let early: EarlyNodes = EarlyNodes(of: view.launches, view.poolView)
+        let early: [String: [NodeName]] = EarlyNodes.byLaunch(among: known, view)
         let launches: [Launch] = view.launches.table.holdingTokens.compactMap { view.launches[$0] }
             .sorted { ($0.claim.sinceMillis, $0.claim.token) > ($1.claim.sinceMillis, $1.claim.token) }
         for launch in launches {
@@ -167,7 +167,7 @@ extension ClusterView {
 
     /// The launch's nodes on which no work runs. Those that are ready come first, then the order is by name.
     fileprivate func unusedNodes(
-        of launch: Launch, _ early: EarlyNodes, among known: [NodeName: NodeState]
+        of launch: Launch, _ early: [String: [NodeName]], among known: [NodeName: NodeState]
     ) -> [NodeState] {
         let open: [NodeName] = launch.claim.machines.compactMap { machine in
             guard machine.phase != .leaving, let node = self.cluster.node(of: machine.id) else { return nil }
@@ -179,7 +179,7 @@ extension ClusterView {
             guard let node = self.nodes[name] else { return (2, name) }
             return (node.isClosed || offering.map { self.templates.isIncomplete(node, $0) } == true ? 1 : 0, name)
         }
-        return (open + early.named[launch.claim.token, default: []] + self.missingNodes(of: launch))
+        return (open + early[launch.claim.token, default: []] + self.missingNodes(of: launch))
             .filter { name in
                 !self.isTaken(name)
                     && self.workPods(on: name).allSatisfy {

@@ -43,4 +43,26 @@ struct EarlyNodes {
     }
 
     var all: Set<NodeName> { Set(self.named.values.joined()).union(self.alike.values.joined().map(\.name)) }
+
+    /// By token: the nodes that are held for the launch, and do not count as missing. A node without an owner counts for the oldest
+    /// launch of its offering, unless other work uses it or a purchase may have counted on it.
+    static func byLaunch(among nodes: [NodeName: NodeState], _ view: ClusterView) -> [String: [NodeName]] {
+        let early: EarlyNodes = EarlyNodes(of: view.launches, view.poolView)
+        var counted: [String: [NodeName]] = early.named
+        for (offering, alike) in early.alike {
+            let claims: [LaunchClaim] = view.launches.busy.map(\.claim)
+                .filter { $0.phase == .launching && $0.offeringID == offering }
+                .sorted { ($0.sinceMillis, $0.token) < ($1.sinceMillis, $1.token) }
+            for node in alike where nodes[node.name]?.isClosed == false {
+                let isUsedByOthers: Bool = view.workPods(on: node.name).contains { pod in
+                    !claims.contains { $0.plans(view.workload(of: pod.state)) }
+                }
+                guard !isUsedByOthers, let claim = claims.first(where: { counted[$0.token]?.count ?? 0 < $0.count }),
+                    node.creationSeconds > claim.sinceMillis / 1000
+                else { continue }
+                counted[claim.token, default: []].append(node.name)
+            }
+        }
+        return counted
+    }
 }
