@@ -143,6 +143,21 @@ struct AwaitedPodTests {
         #expect(try cluster.plan().assignments.map { "\($0.pod.name) \($0.node)" }.sorted() == ["a-0 n2", "single n1"])
     }
 
+    @Test("a move reserves nothing for a further member of a gang that is preempted")
+    func moveForVictim() throws {
+        var cluster = QueuedCluster(nodes: 2)
+        let key = PodGroupKey(namespace: "ml", name: "g")
+        cluster.groups = [PodGroup(key: key, minMember: 2)]
+        for rank in 0..<2 { cluster.run("g-\(rank)", 4, on: "n0") { $0.group = key } }
+        cluster.run("firm", 4, on: "n1") { $0.priority = 100 }
+        cluster.run("moved", 4, on: "n1") { $0.isTerminating = true }
+        cluster.wait("g-2", 4, hours: 0) {
+            ($0.group, $0.queueStanding, $0.nominatedNode) = (key, .awaitsMoves, NodeName("n1"))
+        }
+        cluster.wait("urgent", 8, hours: 0) { $0.priority = 10 }
+        #expect(try cluster.plan().reservations.map(\.cause) == [.preemption])
+    }
+
     enum Sharing: CaseIterable { case alike, higherPriority, standIns, lastReplica, exclusiveDomain, antiAffinity }
 
     @Test("a gang leaves other work its part of a machine that was bought for both", arguments: Sharing.allCases)

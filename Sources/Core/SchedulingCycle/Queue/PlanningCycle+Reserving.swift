@@ -193,7 +193,9 @@ extension PlanningCycle {
         // A gang cannot become whole if an earlier reservation counts on the end of its members.
         let isAwaited =
             unit.isBegun && self.holds.all.contains { $0.awaited.contains { self.isStaying($0, in: unit) } }
-        guard !isAwaited, self.reservations.reserve(found.places, awaiting: found.awaited, in: &self.state) else {
+        guard !isAwaited, !self.losesMembers(unit),
+            self.reservations.reserve(found.places, awaiting: found.awaited, in: &self.state)
+        else {
             return false
         }
         if case .group(let top) = unit.subject { self.state.takeOverExclusiveDomains(top) }
