@@ -36,7 +36,7 @@ struct FutureCluster {
             nodes[name] = node.state
             if let token = node.token { self.tokens[name] = token }
         }
-        let early: [String: [NodeName]] = EarlyNodes.byLaunch(among: nodes, view)
+        let early: [String: [NodeName]] = EarlyNodes(of: view.launches, view.poolView).byLaunch(among: nodes, view)
         for launch in view.launches.all {
             let present: [NodeName] = early[launch.claim.token] ?? []
             for name in present { self.tokens[name] = launch.claim.token }

@@ -80,11 +80,14 @@ struct LaunchHolds {
         on known: [NodeName: NodeState], _ view: ClusterView, demand: @escaping (StandIn.Workload) -> [PodState]
     ) {
         self.demand = RecordedDemand(demand)
-        let early: [String: [NodeName]] = EarlyNodes.byLaunch(among: known, view)
+        let early: EarlyNodes = EarlyNodes(of: view.launches, view.poolView)
+        let counted: [String: [NodeName]] = early.byLaunch(among: known, view)
         let launches: [Launch] = view.launches.table.holdingTokens.compactMap { view.launches[$0] }
             .sorted { ($0.claim.sinceMillis, $0.claim.token) > ($1.claim.sinceMillis, $1.claim.token) }
         for launch in launches {
-            let unused: [NodeState] = view.unusedNodes(of: launch, early, among: known)
+            // A node without a label may be someone else's, and an order may wait for days.
+            let present: [String: [NodeName]] = view.now < view.launches.holdDeadline(launch) ? counted : early.named
+            let unused: [NodeState] = view.unusedNodes(of: launch, present, among: known)
             if !self.hold(unused, of: launch, view) { self.endedTokens.append(launch.claim.token) }
         }
         self.addStandIns(

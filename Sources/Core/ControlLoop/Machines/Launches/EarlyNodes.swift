@@ -44,12 +44,11 @@ struct EarlyNodes {
 
     var all: Set<NodeName> { Set(self.named.values.joined()).union(self.alike.values.joined().map(\.name)) }
 
-    /// By token: the nodes that are held for the launch, and do not count as missing. A node without an owner counts for the oldest
+    /// By token: the nodes that have come, and must not count as missing too. A node without an owner counts for the oldest
     /// launch of its offering, unless other work uses it or a purchase may have counted on it.
-    static func byLaunch(among nodes: [NodeName: NodeState], _ view: ClusterView) -> [String: [NodeName]] {
-        let early: EarlyNodes = EarlyNodes(of: view.launches, view.poolView)
-        var counted: [String: [NodeName]] = early.named
-        for (offering, alike) in early.alike {
+    func byLaunch(among nodes: [NodeName: NodeState], _ view: ClusterView) -> [String: [NodeName]] {
+        var counted: [String: [NodeName]] = self.named
+        for (offering, alike) in self.alike {
             let claims: [LaunchClaim] = view.launches.busy.map(\.claim)
                 .filter { $0.phase == .launching && $0.offeringID == offering }
                 .sorted { ($0.sinceMillis, $0.token) < ($1.sinceMillis, $1.token) }
