@@ -15,7 +15,7 @@ extension SolverState {
     }
 
     /// Says when these pods run, whenever they are booked. That lasts until the next update of the state.
-    package mutating func start(_ pods: [Int], at moment: Moment) {
-        for pod in pods { self.counters.start(pod, on: self.node(of: pod), at: moment, in: self.snapshot) }
+    package mutating func setMoment(of pods: [Int], to moment: Moment) {
+        for pod in pods { self.counters.setMoment(of: pod, on: self.node(of: pod), to: moment, in: self.snapshot) }
     }
 }

@@ -65,8 +65,8 @@ struct PodCounters: Sendable {
         }
     }
 
-    /// See `SolverState.start`.
-    mutating func start(_ pod: Int, on node: Int?, at moment: Moment, in snapshot: ClusterSnapshot) {
+    /// See `SolverState.setMoment`.
+    mutating func setMoment(of pod: Int, on node: Int?, to moment: Moment, in snapshot: ClusterSnapshot) {
         let counted: Int? = self.isEmpty ? nil : node
         if let counted { self.count(pod, on: counted, -1, in: snapshot) }
         self.momentByPod[pod] = moment == .now ? nil : moment

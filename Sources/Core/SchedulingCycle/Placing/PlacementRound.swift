@@ -66,7 +66,7 @@ struct PlacementRound {
             areIsolated = cycle.hasIsolatedReservations
             plan.spreadGangs = cycle.spreadGangs()
             cycle.state.expectLater(cycle.reservations.pods, false)
-            cycle.state.start(cycle.reservations.pods, at: .now)
+            cycle.state.setMoment(of: cycle.reservations.pods, to: .now)
             swap(&facts, &cycle.state)
             facts.rollback(to: start)
             plan.setAside = containment.workloads(facts)

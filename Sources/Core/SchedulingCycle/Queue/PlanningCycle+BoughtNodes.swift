@@ -20,8 +20,8 @@ extension PlanningCycle {
         if !dark.isEmpty, case let passage = self.passage(past: first, among: units) {
             for unit in dark { _ = self.pass(unit, passage) }
         }
-        // Single pods go first, because they have no other node to choose.
         first.removeAll { $0.ticket.loss == .last }
+        // Single pods go first, because they have no other node to choose.
         for unit in first where unit.singlePod != nil { _ = self.placeOnBoughtNodes(unit, parts) }
         for unit in first where unit.singlePod == nil { _ = self.placeOnBoughtNodes(unit, parts) }
         return units.filter { !self.hasStarted($0) && self.guarantees.refused[$0.subject] == nil }[...]
@@ -73,7 +73,7 @@ extension PlanningCycle {
             for node in own.flatMap(\.nodes) { nodes.insert(node) }
             let allowed: NodeBitset = self.confining(nodes, for: unit)
             return self.lifting(own) {
-                $0.placeWhole(unit, on: allowed, besides: parts) || $0.placeWhole(unit, on: allowed)
+                $0.placeSharing(unit, on: allowed, with: parts) || $0.placeWhole(unit, on: allowed)
             }
         }
         guard let node = self.snapshot.pods[pod].boughtNode.flatMap(self.snapshot.nodeIndex),
@@ -87,7 +87,7 @@ extension PlanningCycle {
     /// The other pods are booked only while the nodes are chosen. Which devices a member gets must not depend on them.
     ///
     /// - Returns: False also if no other work has a part of these nodes.
-    private mutating func placeWhole(_ unit: DemandUnit, on nodes: NodeBitset, besides parts: [Int: [Int]]) -> Bool {
+    private mutating func placeSharing(_ unit: DemandUnit, on nodes: NodeBitset, with parts: [Int: [Int]]) -> Bool {
         let start: SolverState.Checkpoint = self.state.checkpoint
         let own: StandIn.Workload = self.workload(of: unit.pods[0])
         for node in nodes.members {

@@ -211,7 +211,7 @@ struct Reservations {
         let before: Moment = exchange(&state.moment, with: moment)
         let booked = state.placing(without: leaving, place)
         state.moment = before
-        state.start(booked, at: moment)
+        state.setMoment(of: booked, to: moment)
         self.pods += booked
         return booked
     }
@@ -220,7 +220,7 @@ struct Reservations {
     mutating func cancel(_ pods: [Int], in state: inout SolverState) {
         state.expectLater(pods, false)
         for pod in pods { state.release(pod) }
-        state.start(pods, at: .now)
+        state.setMoment(of: pods, to: .now)
         self.pods.removeAll(where: Set(pods).contains)
     }
 
@@ -228,7 +228,7 @@ struct Reservations {
     func withdraw(from state: inout SolverState) {
         state.expectLater(self.pods, false)
         for pod in self.pods { state.release(pod) }
-        state.start(self.pods, at: .now)
+        state.setMoment(of: self.pods, to: .now)
     }
 }
 
